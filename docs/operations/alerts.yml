@@ -515,7 +515,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} stands by for session {{ $labels.session }}, but its leader uses another broker"
+          summary: "{{ $labels.instance }} stands by for session {{ $labels.session }}, whose stores belong to another broker or application"
           runbook_url: docs/operations/runbooks.md#other-broker
 
       - alert: MqttProvidedRoutes

@@ -180,7 +180,7 @@ public final class StartupCost {
 		public static void main(String... args) {
 			new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
 				.properties("gobridge.mqtt.client-id=startup", "gobridge.mqtt.url=mqtt://127.0.0.1:1",
-						"logging.level.root=OFF", "spring.main.banner-mode=off")
+						"gobridge.mqtt.store.path=./.gobridge", "logging.level.root=OFF", "spring.main.banner-mode=off")
 				.listeners((ApplicationListener<ApplicationStartedEvent>) Application::print)
 				.run(args)
 				.close();

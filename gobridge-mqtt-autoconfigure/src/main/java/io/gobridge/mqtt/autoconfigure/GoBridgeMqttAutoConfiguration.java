@@ -178,9 +178,11 @@ public final class GoBridgeMqttAutoConfiguration {
 	 */
 	@Bean
 	SessionStores mqttSessionStores(ObjectProvider<DatabaseStores> database,
-			ConfigurableListableBeanFactory beanFactory, MqttSessionNames mqttSessionNames) {
+			ConfigurableListableBeanFactory beanFactory, MqttSessionNames mqttSessionNames, MqttProperties properties,
+			Environment environment) {
 		return new SessionStores(database::getIfAvailable,
-				new ApplicationStores(beanFactory, "mqttSessionStores", mqttSessionNames.names()));
+				new ApplicationStores(beanFactory, "mqttSessionStores", mqttSessionNames.names()),
+				new StoreOwners(properties, environment)::declaration);
 	}
 
 	/** Those that exist: one that is still lazy has no connections. */

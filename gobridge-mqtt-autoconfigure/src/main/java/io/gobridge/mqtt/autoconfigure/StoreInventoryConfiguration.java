@@ -129,12 +129,15 @@ final class StoreInventoryConfiguration {
 		List<SessionEngine> configured = mqttSessionEngines.configured().toList();
 		Function<String, List<String>> importFrom = importFrom(properties);
 		Consumer<List<SessionEngine>> importer = (engines) -> {
+			List<SessionEngine> importing = engines.stream()
+				.filter((engine) -> !engine.settings().isReplicated()
+						&& !importFrom.apply(engine.session().name()).isEmpty())
+				.toList();
+			importing.forEach((engine) -> engine.diskInbox().checkTarget());
 			new UnclaimedInboxes(mqttStoreInventory, engines, configured, importFrom).importOrReport();
-			for (SessionEngine engine : engines) {
+			for (SessionEngine engine : importing) {
 				String session = engine.session().name();
-				if (!engine.settings().isReplicated() && !importFrom.apply(session).isEmpty()) {
-					new StoreImporter(mqttStoreInventory, session).importFrom(importFrom.apply(session));
-				}
+				new StoreImporter(mqttStoreInventory, session).importFrom(importFrom.apply(session));
 			}
 		};
 		return () -> {

@@ -32,7 +32,7 @@ public interface Leadership extends SessionLeadership, LeaderStatus {
 	static Leadership of(EngineSettings settings, SessionStore store, ElectionCoordinator coordinator,
 			Degradations degradations, Losses losses) {
 		LeaseCandidate lease = store.lease();
-		return (lease != null) ? new LeaseLeadership(settings, lease, coordinator, degradations, losses) : NONE;
+		return (lease != null) ? new LeaseLeadership(settings, store, lease, coordinator, degradations, losses) : NONE;
 	}
 
 	/** What lets the session open its stores, unless it waits for its directory. */

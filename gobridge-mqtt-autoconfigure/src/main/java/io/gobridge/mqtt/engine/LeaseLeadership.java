@@ -86,6 +86,8 @@ public final class LeaseLeadership implements Leadership, GrantSource, ReplicaSt
 
 	private final LeaderTracker leaderTracker;
 
+	private final SharedInboxCheck ownership;
+
 	/**
 	 * Whether this replica wants to lead: true from the session's start until its stop,
 	 * however often the lease is won or lost.
@@ -108,14 +110,15 @@ public final class LeaseLeadership implements Leadership, GrantSource, ReplicaSt
 
 	private volatile Precondition precondition = Precondition.NONE;
 
-	LeaseLeadership(EngineSettings settings, LeaseCandidate candidate, ElectionCoordinator coordinator,
-			Degradations degradations, Losses losses) {
+	LeaseLeadership(EngineSettings settings, SessionStore stores, LeaseCandidate candidate,
+			ElectionCoordinator coordinator, Degradations degradations, Losses losses) {
 		this.session = settings.session().name();
 		this.provided = settings.provided();
 		this.candidate = candidate;
 		this.coordinator = coordinator;
 		this.degradations = degradations;
 		this.losses = losses;
+		this.ownership = new SharedInboxCheck(settings, stores, candidate, degradations);
 		this.requests = new RequestRelay(candidate);
 		this.leaderTracker = new LeaderTracker(coordinator, candidate.brokers(), candidate.holder(), settings.broker());
 	}
@@ -261,6 +264,8 @@ public final class LeaseLeadership implements Leadership, GrantSource, ReplicaSt
 				standby.tryWrites();
 			}
 			LeaseRow row = standby.look(() -> this.losses.addAndLog(Loss.LEASE_WENT_BACK, null));
+			// Before the row counts as seen, which would let this replica be ready.
+			this.ownership.polled(row);
 			LeaseRow before = this.seen;
 			this.seen = row;
 			if (standby.isInDoubt()) {
@@ -282,7 +287,8 @@ public final class LeaseLeadership implements Leadership, GrantSource, ReplicaSt
 	private boolean attempt(LeaseCandidate standby, LeaseRow row) {
 		try {
 			boolean fit = this.leaderTracker.leaseRead(standby.isFree() ? null : row.holder(),
-					this.precondition.allows(row), (wanted) -> standby.guard().allowsWrite(row, wanted));
+					!this.ownership.keepsFromLease() && this.precondition.allows(row),
+					(wanted) -> standby.guard().allowsWrite(row, wanted));
 			Lease won = fit ? standby.take(this::renewed) : null;
 			this.degradations.end(ProblemKind.LEASE_LAPSED, "");
 			if (won != null) {
@@ -299,6 +305,7 @@ public final class LeaseLeadership implements Leadership, GrantSource, ReplicaSt
 	}
 
 	private void pollFailed(SQLException failure) {
+		this.ownership.pollFailed();
 		logger.debug("Session '{}': the lease cannot be read", this.session, failure);
 		unreachable(LeaseCandidate.describe(failure), remedy(failure));
 		this.coordinator.report(ElectionFacts::leaseReadFailed);
@@ -477,13 +484,14 @@ public final class LeaseLeadership implements Leadership, GrantSource, ReplicaSt
 	}
 
 	/**
-	 * A started replica is unproven if it has never been able to use its tables, cannot
-	 * fulfil the {@link Precondition}, or has the lease but cannot open the inbox.
+	 * A started replica is unproven if it has never been able to use its tables, finds
+	 * them owned by another, cannot fulfil the {@link Precondition}, or has the lease but
+	 * cannot open the inbox.
 	 */
 	@Override
 	public boolean isUnproven(boolean starting) {
-		return starting || (this.wanted && (this.seen == null || this.precondition.isOutOfReach()
-				|| this.degradations.has(ProblemKind.INBOX_NOT_OPEN, OPENING)));
+		return starting || (this.wanted && (this.seen == null || this.ownership.isRefused()
+				|| this.precondition.isOutOfReach() || this.degradations.has(ProblemKind.INBOX_NOT_OPEN, OPENING)));
 	}
 
 	@Override

@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.store.StoreOwner;
+import io.gobridge.mqtt.store.StoreRule;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +39,8 @@ public final class ProvidedDirectory implements GrantSource {
 
 	private final boolean opensStore;
 
+	private final DiskInboxCheck inboxes;
+
 	/**
 	 * Waits for the directory's lock; {@code null} if a locked directory fails the start
 	 * instead.
@@ -61,11 +64,12 @@ public final class ProvidedDirectory implements GrantSource {
 	 * directory
 	 */
 	public ProvidedDirectory(EmbeddedStores.Use directory, StoreOwner owner, EngineSettings blueprint,
-			boolean opensStore) {
+			boolean opensStore, StoreRule rule) {
 		this.directory = directory;
 		this.owner = owner;
 		this.blueprint = blueprint;
 		this.opensStore = opensStore;
+		this.inboxes = new DiskInboxCheck(blueprint, rule);
 	}
 
 	/**
@@ -78,6 +82,11 @@ public final class ProvidedDirectory implements GrantSource {
 		if (shared != null && startsWithContext && !TrainingRun.isActive() && !shared.claimEarly()) {
 			WarmUp.begin(this.blueprint);
 		}
+	}
+
+	/** Fails if the inboxes of provided sessions would not last. */
+	void checkDisk() {
+		this.inboxes.checkDisk();
 	}
 
 	void admit(SessionEngine engine) {

@@ -23,6 +23,7 @@ import io.gobridge.mqtt.reconcile.FilterReconciler;
 import io.gobridge.mqtt.replica.lease.LeaseCandidate;
 import io.gobridge.mqtt.retire.StoredWork;
 import io.gobridge.mqtt.route.OnFailure;
+import io.gobridge.mqtt.route.RouteLimit;
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.router.inbound.RoutePlanner;
 import io.gobridge.mqtt.router.inbound.Router;
@@ -36,6 +37,7 @@ import io.gobridge.mqtt.session.ProtocolVersion;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import io.gobridge.mqtt.store.ContainerLayer;
+import io.gobridge.mqtt.store.StoreDirectory;
 import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.store.StoreOwner;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +70,8 @@ public final class SessionEngine implements AutoCloseable {
 	private final MqttSessionParts parts;
 
 	private final InboxLossCheck inboxLoss;
+
+	private final DiskInboxCheck diskInbox;
 
 	/** The engine of the connection for publishing. */
 	private final @Nullable SessionEngine publisher;
@@ -116,6 +120,7 @@ public final class SessionEngine implements AutoCloseable {
 		this.outbound = assembly.outbound;
 		this.inbound = assembly.inbound;
 		this.auxiliary = auxiliary;
+		this.diskInbox = new DiskInboxCheck(this.base.settings, this.base.store.rule());
 		this.inboxLoss = new InboxLossCheck(this.base, this.inbound.router);
 		this.publisher = (this.outbound.publishing != null) ? new SessionEngine(this.outbound.publishing, true) : null;
 		this.takeover = new Takeover(this.base.leadership.grants(), List.of(this),
@@ -288,8 +293,13 @@ public final class SessionEngine implements AutoCloseable {
 	 * Whether it was started and messages may arrive, including those for paused routes.
 	 */
 	public boolean isConsuming() {
-		return (wasStarted() || isStandingBy()) && (!settings().declared().isEmpty()
-				|| parts().topology().status() != null || !this.base.registry.routes(this.name).isEmpty());
+		return (wasStarted() || isStandingBy()) && hasDemands();
+	}
+
+	/** Whether it has filters, or a provider that may give it some. */
+	private boolean hasDemands() {
+		return !settings().declared().isEmpty() || parts().topology().status() != null
+				|| !this.base.registry.routes(this.name).isEmpty();
 	}
 
 	boolean wasStarted() {
@@ -303,6 +313,10 @@ public final class SessionEngine implements AutoCloseable {
 	/** The owner of the problems that end with its stop. */
 	public Degradations degradations() {
 		return this.base.handle.degradations();
+	}
+
+	public DiskInboxCheck diskInbox() {
+		return this.diskInbox;
 	}
 
 	public InboxLossCheck inboxLoss() {
@@ -387,6 +401,7 @@ public final class SessionEngine implements AutoCloseable {
 		if (state() != EngineState.STOPPED) {
 			return;
 		}
+		checkDisk();
 		degradations().start();
 		this.outbound.messages.unstarted(false);
 		publisher().forEach((second) -> second.outbound.messages.unstarted(false));
@@ -413,6 +428,21 @@ public final class SessionEngine implements AutoCloseable {
 			degradations().stop();
 			throw ex;
 		}
+	}
+
+	/**
+	 * Fails if messages may arrive for an inbox that would not last. A session that only
+	 * publishes may start, but takes no route later.
+	 */
+	private void checkDisk() {
+		StoreException refusal = this.diskInbox.refusal();
+		if (refusal == null) {
+			return;
+		}
+		if (hasDemands()) {
+			throw refusal;
+		}
+		this.base.registry.limit(this.name, RouteLimit.withoutRoutes(refusal.getProblem(), refusal.getRemedy()));
 	}
 
 	/** Starts a session whose failure must not reach the caller: it becomes FAILED. */
@@ -682,13 +712,14 @@ public final class SessionEngine implements AutoCloseable {
 			return;
 		}
 		await(router().closeInbox());
+		this.diskInbox.checkOwner(inbox);
 		this.inboxLoss.start(() -> router().start(inbox, this.base.inboxWork));
 		StoreOwner owner = this.owner;
 		if (owner != null && router().inbox() != null) {
-			InboxOwnership.assume(settings().origin().keys(), inbox, router().backlog(), owner);
+			StoreDirectory.sign(inbox, owner);
 		}
 		if (settings().router().inbox().enabled()) {
-			ContainerLayer.warnIfItHoldsInbox(inbox);
+			ContainerLayer.warnIfItHolds(EmbeddedStores.canonical(settings().stores().path()));
 		}
 	}
 

@@ -269,6 +269,8 @@ public final class SessionEngines implements AutoCloseable {
 				started.add(engine);
 			}
 			if (areProvidedAutomatic() || !isAutoStartup()) {
+				// With configured sessions, the providers may only have routes for those.
+				directory().filter((any) -> this.configured.isEmpty()).ifPresent(ProvidedDirectory::checkDisk);
 				directory().ifPresent(ProvidedDirectory::start);
 				provided().ifPresent(ProvidedSessions::resume);
 			}

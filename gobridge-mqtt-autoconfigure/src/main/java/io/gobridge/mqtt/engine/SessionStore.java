@@ -11,6 +11,7 @@ import io.gobridge.mqtt.replica.lease.LeaseCandidate;
 import io.gobridge.mqtt.router.support.RetryLater;
 import io.gobridge.mqtt.store.ContainerLayer;
 import io.gobridge.mqtt.store.EmbeddedStore;
+import io.gobridge.mqtt.store.StoreRule;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,17 +31,19 @@ import org.jspecify.annotations.Nullable;
  * possible
  * @param pauses keep the pauses of its routes
  * @param lease asks for the lease of a replica, and with it the inbox, or {@code null}
+ * @param rule decides whether it may use these stores; {@code null} for an internal
+ * session
  */
 public record SessionStore(@Nullable SubscriptionLedger ledger, @Nullable LedgerIdentity identity,
 		@Nullable LedgerIdentity earlier, DeadLetterSource deadLetters, @Nullable DeadLetterStore reserve,
 		@Nullable EmbeddedStore embedded, @Nullable Outbox outbox, @Nullable RetryLater retries, PauseStores pauses,
-		@Nullable LeaseCandidate lease) {
+		@Nullable LeaseCandidate lease, @Nullable StoreRule rule) {
 
 	/** For a session that no operator can reach. */
 	public SessionStore(@Nullable SubscriptionLedger ledger, @Nullable LedgerIdentity identity,
 			@Nullable LedgerIdentity earlier, DeadLetterSource deadLetters, @Nullable DeadLetterStore reserve,
 			@Nullable EmbeddedStore embedded, @Nullable Outbox outbox, @Nullable RetryLater retries) {
-		this(ledger, identity, earlier, deadLetters, reserve, embedded, outbox, retries, PauseStores.NONE, null);
+		this(ledger, identity, earlier, deadLetters, reserve, embedded, outbox, retries, PauseStores.NONE, null, null);
 	}
 
 	/** For a session that keeps nothing but an inbox, if that. */
@@ -51,7 +54,8 @@ public record SessionStore(@Nullable SubscriptionLedger ledger, @Nullable Ledger
 	public SessionStore decorate(String session, @Nullable OutboxDecorator decorator) {
 		return (decorator == null || this.outbox == null) ? this
 				: new SessionStore(this.ledger, this.identity, this.earlier, this.deadLetters, this.reserve,
-						this.embedded, decorator.decorate(session, this.outbox), this.retries, this.pauses, this.lease);
+						this.embedded, decorator.decorate(session, this.outbox), this.retries, this.pauses, this.lease,
+						this.rule);
 	}
 
 	/**

@@ -178,7 +178,10 @@ public final class JdbcOutbox implements Outbox {
 		this.lease = new JdbcLease(name, clock::nanoTime, lease(), LEAVES_RECEIPTS);
 	}
 
-	/** Has each tenure begin by recording its broker. Called before the first use. */
+	/**
+	 * Has each tenure begin by checking and recording its broker. Called before the first
+	 * use.
+	 */
 	public void sendsTo(OutboxBroker broker) {
 		this.broker = broker;
 	}
@@ -233,6 +236,10 @@ public final class JdbcOutbox implements Outbox {
 	public CompletableFuture<Void> store(OutboxRecord record) {
 		OutboxRow row = OutboxRow.of(this.plainName, record);
 		try {
+			OutboxBroker broker = this.broker;
+			if (broker != null) {
+				broker.checkWrite();
+			}
 			checkRoom(this.records.get());
 			ApplicationTransaction transaction = this.store.transactions().current();
 			CompletableFuture<Void> stored = (transaction != null) ? storeIn(transaction, row) : storeAlone(row);
@@ -295,8 +302,7 @@ public final class JdbcOutbox implements Outbox {
 	@Override
 	public CompletableFuture<Boolean> hold() {
 		OutboxBroker broker = this.broker;
-		return take().thenCompose((held) -> (held && broker != null)
-				? broker.record(this.store).thenApply((none) -> true) : CompletableFuture.completedFuture(held));
+		return (broker != null) ? broker.hold(this.store, this::take, this::size) : take();
 	}
 
 	private CompletableFuture<Boolean> take() {
@@ -327,6 +333,10 @@ public final class JdbcOutbox implements Outbox {
 
 	@Override
 	public CompletableFuture<Void> release() {
+		OutboxBroker broker = this.broker;
+		if (broker != null) {
+			broker.released();
+		}
 		this.releases.incrementAndGet();
 		this.lastPosition = 0;
 		return this.store.updateJointly(this.lease::release);

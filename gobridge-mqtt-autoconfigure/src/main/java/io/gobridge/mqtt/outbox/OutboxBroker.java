@@ -4,32 +4,26 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
-import io.gobridge.mqtt.Runbook;
-import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.store.BrokerName;
 import io.gobridge.mqtt.store.BrokerSchema;
 import io.gobridge.mqtt.store.JdbcFailures;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.JdbcText;
+import io.gobridge.mqtt.store.StoreException;
+import io.gobridge.mqtt.store.StoreRule;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Records which broker an outbox is sent to, and warns if that broker changes. A
+ * Records which broker an outbox is sent to, and applies the {@link StoreRule} to it. A
  * session's lease records its broker too, but only for one client identifier. Sessions
  * with different client identifiers may share an outbox, so the outbox needs its own
- * record.
- *
- * @param outbox the name of the outbox
- * @param keys the prefix of the session's property keys
+ * record. Thread-safe.
  */
-public record OutboxBroker(BrokerSchema schema, String outbox, BrokerName broker, String keys) {
-
-	private static final Logger logger = LoggerFactory.getLogger(OutboxBroker.class);
+public final class OutboxBroker {
 
 	private static final String TABLE = "GOBRIDGE_OUTBOX_BROKER";
 
@@ -39,42 +33,107 @@ public record OutboxBroker(BrokerSchema schema, String outbox, BrokerName broker
 
 	private static final String CHANGE = "UPDATE " + TABLE + " SET ADDRESSES = ?, CLUSTER_ID = ? WHERE OUTBOX = ?";
 
+	private final BrokerSchema schema;
+
+	private final String outbox;
+
+	private final StoreRule rule;
+
+	/** Whether a replica of another broker was seen to hold the outbox. */
+	private volatile boolean ownerRan;
+
 	/**
-	 * Records the broker. Called while this replica holds the outbox's lease, before
-	 * anything is sent.
+	 * Creates the record without reading it.
+	 * @param outbox the name of the outbox
 	 */
-	CompletableFuture<Void> record(JdbcStore store) {
-		if (this.schema.isMissing()) {
-			return CompletableFuture.completedFuture(null);
+	public OutboxBroker(BrokerSchema schema, String outbox, StoreRule rule) {
+		this.schema = schema;
+		this.outbox = outbox;
+		this.rule = rule;
+	}
+
+	/** Fails if a message that is stored now would be sent to another broker. */
+	void checkWrite() {
+		StoreException refusal = this.rule.refusal();
+		if (refusal != null) {
+			throw refusal;
 		}
-		return store.updateJointly(this::record).exceptionallyCompose((failure) -> {
+	}
+
+	/**
+	 * Takes the outbox, and records the broker before anything is sent.
+	 * @param take takes the outbox's lease if that is free
+	 * @return whether this replica holds the outbox; fails if it is another broker's
+	 */
+	CompletableFuture<Boolean> hold(JdbcStore store, Supplier<CompletableFuture<Boolean>> take,
+			Supplier<CompletableFuture<Outbox.Size>> size) {
+		return read(store).thenCompose((recorded) -> {
+			CompletableFuture<Boolean> taken = (recorded.isEmpty() || this.rule.maySend(recorded.get(0))) ? take.get()
+					: takeIfAbandoned(recorded.get(0), take, size);
+			return taken.thenCompose((held) -> {
+				this.rule.refuseOutbox(null);
+				return (held && !this.schema.isMissing() && !recorded.contains(this.rule.broker()))
+						? unlessMissing(store.submitJointly(this::record), true)
+						: CompletableFuture.completedFuture(held);
+			});
+		});
+	}
+
+	/** Ends a refusal, since a replica that does not send no longer checks it. */
+	void released() {
+		this.rule.refuseOutbox(null);
+	}
+
+	private CompletableFuture<Boolean> takeIfAbandoned(BrokerName owner, Supplier<CompletableFuture<Boolean>> take,
+			Supplier<CompletableFuture<Outbox.Size>> size) {
+		return size.get().thenCompose((waiting) -> {
+			if (this.rule.waitsForOwner(waiting.oldest(), this.ownerRan)) {
+				throw refuse(owner);
+			}
+			return take.get();
+		}).thenApply((held) -> {
+			if (!held) {
+				this.ownerRan = true;
+				throw refuse(owner);
+			}
+			return true;
+		});
+	}
+
+	private StoreException refuse(BrokerName owner) {
+		StoreException refusal = this.rule.refusal("the outbox '" + this.outbox + "'", "publish.outbox.name",
+				this.rule.application(), owner);
+		this.rule.refuseOutbox(refusal);
+		return refusal;
+	}
+
+	private CompletableFuture<List<BrokerName>> read(JdbcStore store) {
+		return this.schema.isMissing() ? CompletableFuture.completedFuture(List.of())
+				: unlessMissing(store.submitJointly(this::read), List.of());
+	}
+
+	private <T> CompletableFuture<T> unlessMissing(CompletableFuture<T> operation, T otherwise) {
+		return operation.exceptionallyCompose((failure) -> {
 			SQLException cause = JdbcFailures.sqlException(failure);
-			return (cause != null && this.schema.explains(cause)) ? CompletableFuture.completedFuture(null)
+			return (cause != null && this.schema.explains(cause)) ? CompletableFuture.completedFuture(otherwise)
 					: CompletableFuture.failedFuture(failure);
 		});
 	}
 
-	private void record(JdbcTemplate sql) {
+	private List<BrokerName> read(JdbcTemplate sql) {
 		if (!this.schema.isKnown()) {
 			this.schema.found(Objects.requireNonNullElse(sql.queryForObject(BrokerSchema.VERSION, Integer.class), 0));
 		}
-		if (this.schema.isMissing()) {
-			return;
-		}
-		JdbcText name = text("OUTBOX", this.outbox);
-		List<BrokerName> earlier = sql.query(READ, (row, number) -> BrokerName.of(row), name);
-		if (!earlier.isEmpty() && !this.broker.isSameBroker(earlier.get(0))) {
-			logger.warn(
-					"The outbox '{}' was last sent to {}, and this replica now sends its messages to {}. Unless the "
-							+ "application is moving there, stop it, and give it a database or a "
-							+ "{}publish.outbox.name of its own. {}",
-					this.outbox, LogText.escaped(earlier.get(0).toString()), this.broker, this.keys,
-					Runbook.OTHER_BROKER);
-		}
-		if (!earlier.contains(this.broker)) {
-			sql.update(earlier.isEmpty() ? CREATE : CHANGE, text("ADDRESSES", this.broker.addresses()),
-					text("CLUSTER_ID", this.broker.clusterId()), name);
-		}
+		return this.schema.isMissing() ? List.of()
+				: sql.query(READ, (row, number) -> BrokerName.of(row), text("OUTBOX", this.outbox));
+	}
+
+	private boolean record(JdbcTemplate sql) {
+		BrokerName broker = this.rule.broker();
+		Object[] values = { text("ADDRESSES", broker.addresses()), text("CLUSTER_ID", broker.clusterId()),
+				text("OUTBOX", this.outbox) };
+		sql.update(read(sql).isEmpty() ? CREATE : CHANGE, values);
+		return true;
 	}
 
 	private static JdbcText text(String column, @Nullable String value) {

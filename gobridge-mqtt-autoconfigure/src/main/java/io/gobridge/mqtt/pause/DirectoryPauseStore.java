@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.pause;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -30,7 +31,7 @@ record DirectoryPauseStore(RecordFiles files, Executor threads) implements Pause
 		return CompletableFuture.runAsync(() -> {
 			this.files.add(pause.encode());
 			if (pause.persistent()) {
-				ContainerLayer.warnIfItHoldsPauses(this.files.directory());
+				ContainerLayer.warnIfItHolds(Objects.requireNonNull(this.files.directory().getParent()));
 			}
 		}, this.threads);
 	}

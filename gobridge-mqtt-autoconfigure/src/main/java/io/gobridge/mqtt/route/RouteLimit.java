@@ -32,6 +32,17 @@ public interface RouteLimit {
 	}
 
 	/**
+	 * Refuses every route, for a session that cannot keep messages.
+	 * @param problem why it cannot, a sentence without a full stop
+	 * @param remedy what to do about it, a sentence
+	 * @return the limit
+	 */
+	static RouteLimit withoutRoutes(String problem, String remedy) {
+		return (route) -> new InvalidRouteException(route.description(), "its session cannot keep messages. " + problem,
+				remedy, null);
+	}
+
+	/**
 	 * Refuses {@code noLocal} for a session that publishes over a second connection.
 	 * @param key the key that switches that off
 	 * @return the limit

@@ -2,6 +2,8 @@ package io.gobridge.mqtt.store;
 
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.Collections;
+import java.util.List;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,10 +22,15 @@ public record BrokerName(String addresses, @Nullable String clusterId) {
 	}
 
 	/**
-	 * Whether both names mean the same broker or cluster, as far as the settings tell.
+	 * Whether both names mean the same broker or cluster, as far as the settings tell. If
+	 * one has no {@code cluster-id}, a common address decides, so that a deployment can
+	 * add or remove that property.
 	 */
 	public boolean isSameBroker(BrokerName other) {
-		return (this.clusterId != null) ? this.clusterId.equals(other.clusterId) : equals(other);
+		if (this.clusterId != null && other.clusterId != null) {
+			return this.clusterId.equals(other.clusterId);
+		}
+		return !Collections.disjoint(List.of(this.addresses.split(",")), List.of(other.addresses.split(",")));
 	}
 
 	@Override

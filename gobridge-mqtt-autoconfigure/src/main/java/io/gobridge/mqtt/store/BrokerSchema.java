@@ -67,7 +67,7 @@ public final class BrokerSchema {
 	private void lacks(String why) {
 		if (this.missing.compareAndSet(false, true)) {
 			logger.warn("Replicas record their broker from schema version 7 on, but {}. So a replica of another broker "
-					+ "is not reported, each new one must reach its broker and probe it, and only the leader answers "
+					+ "is not refused, each new one must reach its broker and probe it, and only the leader answers "
 					+ "operators. Run the scripts in io/gobridge/mqtt/store/jdbc/migration, grant access to "
 					+ "GOBRIDGE_SESSION_BROKER, GOBRIDGE_OUTBOX_BROKER and GOBRIDGE_OPERATOR_REQUEST, and restart",
 					why);

@@ -1,13 +1,14 @@
 package io.gobridge.mqtt.store;
 
+import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-import io.gobridge.mqtt.Runbook;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,46 +32,21 @@ public final class ContainerLayer {
 	}
 
 	/**
-	 * Warns once if a durable session relies on a store that is lost with the container.
-	 * A temporary directory gives no warning: that was chosen on purpose.
-	 * @param store the directory of the store, absolute and without links
+	 * Warns once if a store directory is lost with the container. A temporary directory
+	 * gives no warning: that was chosen on purpose.
+	 * @param store the directory, absolute and without links
 	 */
 	public static void warnIfItHolds(Path store) {
-		if (isNewOnLayer(store)) {
-			logger.warn("The store {} is on the disk of this container and goes with it: the next container will not "
-					+ "know what this one has subscribed, nor have its dead letters. Mount a volume there, or keep "
-					+ "them in a database (gobridge.mqtt.ledger.store=jdbc, gobridge.mqtt.dead-letter.store=jdbc). "
-					+ "See {}", store, Runbook.MIGRATION_REQUIRED);
+		if (looked.add(store) && !store.startsWith(System.getProperty("java.io.tmpdir")) && holds(store)) {
+			logger.warn("The store {} is on this container's own layer, so its messages, subscriptions and pauses "
+					+ "are lost with the container. Mount a volume there", store);
 		}
 	}
 
-	/**
-	 * The same for an inbox.
-	 * @param inbox its directory, which exists
-	 */
-	public static void warnIfItHoldsInbox(Path inbox) {
-		if (isNewOnLayer(inbox)) {
-			logger.warn("The inbox {} is on the disk of this container and goes with it, including messages that "
-					+ "were acknowledged and not yet handled. Mount a volume at store.path", inbox);
-		}
-	}
-
-	/**
-	 * Warns once if the directory of persistent pauses goes with the container.
-	 * @param pauses the directory, which exists
-	 */
-	public static void warnIfItHoldsPauses(Path pauses) {
-		if (isNewOnLayer(pauses)) {
-			logger.warn("The pauses in {} are on the disk of this container and go with it, so their routes run in "
-					+ "the next one. Mount a volume at store.path", pauses);
-		}
-	}
-
-	private static boolean isNewOnLayer(Path directory) {
+	static boolean holds(Path directory) {
 		try {
-			Path real = directory.toRealPath();
-			return looked.add(real) && !real.startsWith(System.getProperty("java.io.tmpdir"))
-					&& holds(real, Files.readAllLines(MOUNTS));
+			// Names of mounts need not be valid UTF-8, on which readAllLines would fail.
+			return holds(directory, new String(Files.readAllBytes(MOUNTS), StandardCharsets.UTF_8).lines().toList());
 		}
 		catch (IOException ex) {
 			logger.debug("No mounts to look at", ex);
@@ -84,21 +60,23 @@ public final class ContainerLayer {
 	 * @param mounts the lines of {@code /proc/self/mountinfo}
 	 */
 	static boolean holds(Path directory, List<String> mounts) {
-		Path mountPoint = Path.of("/");
+		// Compared as texts, since a locale such as POSIX cannot encode every path.
+		String inside = directory.toString().replace(File.separatorChar, '/') + "/";
+		String mountPoint = "/";
 		String type = "";
 		for (String mount : mounts) {
 			// 36 35 98:0 /mnt1 /mnt2 rw,noatime master:1 - ext3 /dev/root
 			// rw,errors=continue
 			String[] fields = mount.split(" ");
 			int separator = List.of(fields).indexOf("-");
-			Path candidate = Path.of(fields[4].replace("\\040", " "));
+			String candidate = (fields[4].replace("\\040", " ") + "/").replace("//", "/");
 			// The last of several mounts at the same place is the visible one.
-			if (directory.startsWith(candidate) && candidate.startsWith(mountPoint)) {
+			if (inside.startsWith(candidate) && candidate.startsWith(mountPoint)) {
 				mountPoint = candidate;
 				type = fields[separator + 1];
 			}
 		}
-		return mountPoint.getNameCount() == 0 && LAYERED.contains(type);
+		return mountPoint.equals("/") && LAYERED.contains(type);
 	}
 
 }

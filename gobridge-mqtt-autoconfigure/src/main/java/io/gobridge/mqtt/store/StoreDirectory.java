@@ -64,12 +64,24 @@ public final class StoreDirectory {
 		}
 	}
 
+	/** Names the owner in the lock file of a directory that this process has locked. */
+	public static void sign(Path directory, StoreOwner owner) {
+		StoreLock.sign(directory, owner);
+	}
+
 	/**
-	 * Names the owner in the lock file of a directory that this process has locked.
-	 * @return the owner that the file named before, or {@code null} if it named none
+	 * Returns the application that has last used a directory, or {@code null} if that is
+	 * unknown or the directory is in use. Takes the lock briefly.
 	 */
-	public static @Nullable StoreOwner sign(Path directory, StoreOwner owner) {
-		return StoreLock.sign(directory, owner);
+	public static @Nullable String applicationOf(Path directory) {
+		try {
+			StoreOwner owner = StoreLock.lastOwnerOf(directory);
+			return (owner != null) ? owner.application() : null;
+		}
+		catch (IOException ex) {
+			// Opening the directory fails in the same way, and says why.
+			return null;
+		}
 	}
 
 	/** The volume that replicas share, or {@code null} if the directory is on a disk. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -88,8 +89,11 @@ final class StoreFailures {
 					"The replica that leads next continues from what is stored.", ex);
 		}
 		String text = (ex.getMessage() != null) ? ex.getMessage().toLowerCase(Locale.ROOT) : "";
-		if (ex instanceof AccessDeniedException || text.contains("permission denied")
-				|| text.contains("read-only file system")) {
+		if (text.contains("read-only file system") || isReadOnly()) {
+			return failure(Kind.ACCESS_DENIED, "could not be " + action + ": the file system is read-only",
+					"Mount a writable volume there, " + this.elsewhere + ".", ex);
+		}
+		if (ex instanceof AccessDeniedException || text.contains("permission denied")) {
 			return failure(Kind.ACCESS_DENIED, "could not be " + action + ": permission denied",
 					"Let the user '" + System.getProperty("user.name") + "' write there, " + this.elsewhere + ".", ex);
 		}
@@ -101,12 +105,26 @@ final class StoreFailures {
 		}
 		if (FullDisk.SYSTEM.explains(ex, this.directory)) {
 			return failure(Kind.FULL, "could not be " + action + ": the disk or the quota is full",
-					StoreDirectory.MAKE_ROOM + " " + Runbook.STORE_FULL, ex);
+					"Make room on its volume. " + Runbook.STORE_FULL, ex);
 		}
 		String reason = (ex instanceof FileSystemException failed && failed.getReason() != null) ? failed.getReason()
 				: ex.toString();
 		return failure(Kind.IO, "could not be " + action + ": " + reason,
 				"Check the file system, " + this.elsewhere + ".", ex);
+	}
+
+	/** Asks the volume, since the text of a failure is in the system's language. */
+	private boolean isReadOnly() {
+		Path existing = this.directory;
+		while (existing != null && !Files.exists(existing)) {
+			existing = existing.getParent();
+		}
+		try {
+			return existing != null && Files.getFileStore(existing).isReadOnly();
+		}
+		catch (IOException ex) {
+			return false;
+		}
 	}
 
 	StoreException unexpected(Throwable ex) {

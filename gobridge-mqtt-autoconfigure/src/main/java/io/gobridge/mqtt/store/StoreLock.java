@@ -104,24 +104,31 @@ final class StoreLock {
 		return null;
 	}
 
-	/**
-	 * Names the owner in the lock of a directory, if this process holds that.
-	 * @return the owner that it replaces, if the file named one
-	 */
-	static @Nullable StoreOwner sign(Path directory, StoreOwner owner) {
+	/** Whom the lock of a free directory names, if anybody. Creates nothing. */
+	static @Nullable StoreOwner lastOwnerOf(Path directory) throws IOException {
+		if (!Files.exists(directory.resolve(NAME))) {
+			return null;
+		}
+		Attempt attempt = tryAcquire(directory);
+		StoreLock lock = attempt.lock();
+		if (lock == null) {
+			return null;
+		}
+		lock.release();
+		return attempt.named().owner();
+	}
+
+	/** Names the owner in the lock of a directory, if this process holds that. */
+	static void sign(Path directory, StoreOwner owner) {
 		try {
 			StoreLock lock = SIGNED.get(directory.toRealPath());
-			if (lock == null) {
-				return null;
+			if (lock != null) {
+				lock.previous = null;
+				lock.sign(owner);
 			}
-			StoreOwner previous = lock.previous;
-			lock.previous = null;
-			lock.sign(owner);
-			return previous;
 		}
 		catch (IOException ex) {
 			// A directory that is gone has no lock to sign.
-			return null;
 		}
 	}
 

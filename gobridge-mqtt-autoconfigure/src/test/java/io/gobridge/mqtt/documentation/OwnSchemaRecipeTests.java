@@ -97,9 +97,9 @@ class OwnSchemaRecipeTests extends PresetFixture {
 				.withBean(Readings.class)
 				.withPropertyValues("spring.application.name=meters", "spring.datasource.url=" + applicationUrl,
 						"spring.datasource.username=" + this.user, "DATABASE_PASSWORD=unchecked",
-						"gobridge.mqtt.url=" + broker.url(), "gobridge.mqtt.preset=" + this.preset,
-						"gobridge.mqtt.store.path=" + this.folder)
+						"gobridge.mqtt.url=" + broker.url(), "gobridge.mqtt.store.path=" + this.folder)
 				.withPropertyValues(Recipe.properties("databases.md", "ledger.store"))
+				.withPropertyValues("gobridge.mqtt.preset=" + this.preset)
 				.withPropertyValues(keys)
 				.run((context) -> {
 					assertThat(context).hasNotFailed();

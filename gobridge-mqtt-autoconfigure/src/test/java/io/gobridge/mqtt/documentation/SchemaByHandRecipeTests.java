@@ -50,8 +50,8 @@ class SchemaByHandRecipeTests extends PresetFixture {
 			.isGreaterThanOrEqualTo(7);
 		try (MosquittoBroker broker = MosquittoBroker.run();
 				RunningRecipe service = RunningRecipe.start(RunningRecipe.replicated(postgreSql())
-					.properties(presetKeys())
 					.properties(Recipe.properties("databases.md", "ledger.store"))
+					.properties(presetKeys())
 					.properties("gobridge.mqtt.jdbc.initialize-schema=never"), broker, folder)) {
 			service.awaitState(SessionState.ACTIVE);
 			assertThat(service.bean(MqttTemplate.class).publishDurably("status", "up").published())

@@ -5,6 +5,7 @@ import java.util.UUID;
 
 import io.gobridge.mqtt.autoconfigure.stores.DatabaseStores;
 import io.gobridge.mqtt.autoconfigure.stores.JdbcStores;
+import io.gobridge.mqtt.engine.OutboxChoice;
 import io.gobridge.mqtt.replica.ReplicaIdentity;
 import io.gobridge.mqtt.replica.lease.LeaseCandidate;
 
@@ -28,9 +29,12 @@ final class PrivateLeases implements BeanPostProcessor {
 			return bean;
 		}
 		return Proxy.newProxyInstance(DatabaseStores.class.getClassLoader(), new Class<?>[] { DatabaseStores.class },
-				(proxy, method, arguments) -> method.getName().equals("lease")
-						? privateLease(stores, (String) arguments[0], (String) arguments[1])
-						: ReflectionUtils.invokeMethod(method, stores, arguments));
+				(proxy, method, arguments) -> switch (method.getName()) {
+					case "lease" -> privateLease(stores, (String) arguments[0], (String) arguments[1]);
+					// The outbox gets no owner, since each context has another broker.
+					case "outbox" -> stores.outbox((OutboxChoice) arguments[0], (String) arguments[1], null);
+					default -> ReflectionUtils.invokeMethod(method, stores, arguments);
+				});
 	}
 
 	/**

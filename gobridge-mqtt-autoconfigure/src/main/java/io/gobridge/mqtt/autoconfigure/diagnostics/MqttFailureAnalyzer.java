@@ -140,9 +140,7 @@ final class MqttFailureAnalyzer implements FailureAnalyzer {
 	}
 
 	private static FailureAnalysis storeFailed(StoreException cause) {
-		return new FailureAnalysis(cause.getProblem()
-				+ ". Without it a durable session does not know what it has subscribed to, so it does not connect.",
-				cause.getRemedy(), cause);
+		return new FailureAnalysis(cause.getProblem() + ".", cause.getRemedy(), cause);
 	}
 
 	private static FailureAnalysis unknownSession(UnknownSessionException cause) {

@@ -50,10 +50,9 @@ public record PresetKeys(boolean inbox, int minQos, boolean isolateFailures, boo
 	}
 
 	/**
-	 * Whether a session has no inbox only because neither {@code preset} nor
-	 * {@code inbox.enabled} is set.
+	 * Whether a session sets neither {@code preset} nor {@code inbox.enabled}.
 	 */
-	public static boolean lacksInboxByDefault(ConnectionProperties session) {
+	public static boolean leavesInboxToDefault(ConnectionProperties session) {
 		return !session.presetIsSet() && !session.getInbox().enabledIsSet();
 	}
 

@@ -16,6 +16,8 @@ public final class StoreProperties {
 	 */
 	private String path = "./.gobridge";
 
+	private boolean pathIsSet;
+
 	/**
 	 * What to do if another process of this application uses the directory. With 'wait',
 	 * this one starts as a standby, and takes over when the other one ends.
@@ -42,6 +44,11 @@ public final class StoreProperties {
 
 	public void setPath(String path) {
 		this.path = path;
+		this.pathIsSet = true;
+	}
+
+	public boolean pathIsSet() {
+		return this.pathIsSet;
 	}
 
 	public @Nullable OnLocked getOnLocked() {

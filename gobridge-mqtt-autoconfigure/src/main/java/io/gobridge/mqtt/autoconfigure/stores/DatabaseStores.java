@@ -11,7 +11,7 @@ import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.outbox.Outbox;
 import io.gobridge.mqtt.replica.lease.LeaseCandidate;
 import io.gobridge.mqtt.retire.Claim;
-import io.gobridge.mqtt.store.BrokerName;
+import io.gobridge.mqtt.store.StoreRule;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,9 +48,9 @@ public interface DatabaseStores {
 	/**
 	 * Creates an outbox.
 	 * @param keys the prefix of the session's property keys
-	 * @param broker where a replica sends it; {@code null} for other sessions
+	 * @param rule decides whether a replica may send it; {@code null} for other sessions
 	 */
-	Outbox outbox(OutboxChoice choice, String keys, @Nullable BrokerName broker);
+	Outbox outbox(OutboxChoice choice, String keys, @Nullable StoreRule rule);
 
 	/**
 	 * For something that one instance has at a time.

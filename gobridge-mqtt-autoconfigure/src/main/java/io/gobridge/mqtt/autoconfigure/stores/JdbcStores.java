@@ -28,10 +28,10 @@ import io.gobridge.mqtt.retire.Claim;
 import io.gobridge.mqtt.retire.JdbcClaim;
 import io.gobridge.mqtt.runtime.ClassNames;
 import io.gobridge.mqtt.runtime.SessionClock;
-import io.gobridge.mqtt.store.BrokerName;
 import io.gobridge.mqtt.store.BrokerSchema;
 import io.gobridge.mqtt.store.JdbcLease;
 import io.gobridge.mqtt.store.JdbcStore;
+import io.gobridge.mqtt.store.StoreRule;
 import io.gobridge.mqtt.store.StoreThreads;
 import io.gobridge.mqtt.transaction.MissingDataSource;
 import org.jspecify.annotations.Nullable;
@@ -179,7 +179,7 @@ public final class JdbcStores implements DatabaseStores, AutoCloseable {
 	}
 
 	@Override
-	public Outbox outbox(OutboxChoice choice, String keys, @Nullable BrokerName broker) {
+	public Outbox outbox(OutboxChoice choice, String keys, @Nullable StoreRule rule) {
 		if (this.applicationStore == null) {
 			throw new MqttConfigurationException(keys + "publish.outbox.store",
 					"is 'jdbc', but the application has no DataSource, whose transactions an outbox takes part in",
@@ -188,10 +188,10 @@ public final class JdbcStores implements DatabaseStores, AutoCloseable {
 		}
 		JdbcOutbox outbox = new JdbcOutbox(this.applicationStore, this.outboxWatch, this.outboxTable, choice.name(),
 				choice.maxRecords(), keys, this.clock);
-		if (broker != null) {
+		if (rule != null) {
 			BrokerSchema schema = (this.applicationStore == this.store) ? replica(keys).leases().brokerSchema()
 					: this.applicationSchema;
-			outbox.sendsTo(new OutboxBroker(schema, choice.name(), broker, keys));
+			outbox.sendsTo(new OutboxBroker(schema, choice.name(), rule));
 		}
 		return outbox;
 	}

@@ -48,6 +48,7 @@ import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.store.StoreOwner;
+import io.gobridge.mqtt.store.StoreRule;
 import io.gobridge.mqtt.store.StoreThreads;
 import io.gobridge.mqtt.transaction.MissingDataSource;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,8 @@ public final class SessionStores implements AutoCloseable {
 	private final Supplier<@Nullable DatabaseStores> database;
 
 	private final @Nullable ApplicationStores application;
+
+	private final Function<EngineSettings, StoreRule.Declaration> declarations;
 
 	private final ReentrantLock lock = new ReentrantLock();
 
@@ -84,6 +87,16 @@ public final class SessionStores implements AutoCloseable {
 	 * @param application has the beans that replace our stores
 	 */
 	public SessionStores(Supplier<@Nullable DatabaseStores> database, @Nullable ApplicationStores application) {
+		this(database, application, (settings) -> StoreRule.Declaration.NONE);
+	}
+
+	/**
+	 * The same for sessions that are built from properties.
+	 * @param declarations what those say about a session's stores
+	 */
+	public SessionStores(Supplier<@Nullable DatabaseStores> database, @Nullable ApplicationStores application,
+			Function<EngineSettings, StoreRule.Declaration> declarations) {
+		this.declarations = declarations;
 		this.database = database;
 		this.application = application;
 	}
@@ -122,7 +135,7 @@ public final class SessionStores implements AutoCloseable {
 				List<SessionEngine> sessions = Objects.requireNonNullElse(byDirectory.remove(provided.directory.path()),
 						List.of());
 				engines.keep(new ProvidedDirectory(provided.directory, owners.apply(sessions), blueprint,
-						provided.needsEmbedded()), sessions);
+						provided.needsEmbedded(), provided.rule), sessions);
 			}
 			byDirectory.forEach((path, sessions) -> Takeover.arrange(Objects.requireNonNull(this.uses.get(path)),
 					owners.apply(sessions), sessions, engines::isAutomatic, null));
@@ -280,6 +293,8 @@ public final class SessionStores implements AutoCloseable {
 
 		private final EmbeddedStores.Use directory;
 
+		private final StoreRule rule;
+
 		Selection(EngineSettings settings) {
 			this.settings = settings;
 			this.session = settings.session();
@@ -292,6 +307,9 @@ public final class SessionStores implements AutoCloseable {
 			this.deadLetterBean = (beans != null && this.stores.deadLetters().isStore()) ? beans.deadLetters(configured)
 					: null;
 			this.ledgerBean = (beans != null && this.durable) ? beans.ledger(configured) : null;
+			this.rule = new StoreRule(this.session.name(), this.prefix, settings.provided(), settings.broker(),
+					SessionStores.this.declarations.apply(settings),
+					this.ledgerBean != null || (this.durable && this.stores.ledger() == LedgerStorage.JDBC));
 			this.directory = SessionStores.this.uses.computeIfAbsent(EmbeddedStores.canonical(this.stores.path()),
 					(path) -> EmbeddedStores.use(path, this.prefix));
 		}
@@ -324,7 +342,7 @@ public final class SessionStores implements AutoCloseable {
 				shared.createsLeaseIf(lease::isConfirmed);
 			}
 			SessionStore store = new SessionStore(ledger, identity, earlier, deadLetters(), reserve(),
-					openAtStart ? this.directory.store() : null, outbox, retries(), pauses, lease);
+					openAtStart ? this.directory.store() : null, outbox, retries(), pauses, lease, this.rule);
 			if (this.stores.deadLetters() == DeadLetterStorage.NONE) {
 				// Dead letters that were stored earlier stay listed.
 				embeddedDeadLetters();
@@ -412,7 +430,7 @@ public final class SessionStores implements AutoCloseable {
 							this.directory.outbox(choice.name()));
 				}
 				case JDBC -> database(this.session, "publish.outbox.store").outbox(choice, this.prefix,
-						this.settings.isReplicated() ? this.settings.broker() : null);
+						this.settings.isReplicated() ? this.rule : null);
 			};
 		}
 

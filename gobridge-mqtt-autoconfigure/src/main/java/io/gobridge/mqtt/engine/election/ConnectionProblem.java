@@ -75,9 +75,8 @@ enum ConnectionProblem {
 		String disable = "set " + prefix + "publish.own-connection=false.";
 		boolean turnedAway = facts.has(ElectionFlag.PROBE_TURNED_AWAY);
 		return switch (this) {
-			case OTHER_BROKER -> "Unless the application is moving to another broker, give the replicas of each "
-					+ "broker a " + prefix + "client-id of their own. If both addresses are one broker, give all "
-					+ "replicas the same cluster-id.";
+			case OTHER_BROKER ->
+				"It takes over what waits when that leader stops, so finish the move, or stop this replica.";
 			case DOWN -> turnedAway ? "If the broker allows each user only one session or identifier, " + disable
 					: "It connects again by itself.";
 			case REFUSED -> facts.has(ElectionFlag.TLS_FAILED)

@@ -194,7 +194,8 @@ record ElectionDecision(DialMode dialMode, boolean mayLead, boolean mustYield, b
 
 	private static Set<ConnectionProblem> problems(ElectionFacts facts) {
 		Set<ConnectionProblem> problems = EnumSet.noneOf(ConnectionProblem.class);
-		if (facts.has(WATCHING_LEASE) && facts.lease().leaderHasOtherBroker()) {
+		// A replica that may not lead reports its own reason.
+		if (facts.has(WATCHING_LEASE) && facts.lease().eligible() && facts.lease().leaderHasOtherBroker()) {
 			problems.add(ConnectionProblem.OTHER_BROKER);
 		}
 		if (facts.failure() != null) {

@@ -6,18 +6,14 @@ import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
-import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.replica.lease.BrokerRow;
 import io.gobridge.mqtt.replica.lease.BrokerRow.Connection;
 import io.gobridge.mqtt.replica.lease.BrokerRow.Verdict;
 import io.gobridge.mqtt.replica.lease.BrokerTable;
 import io.gobridge.mqtt.replica.lease.LeaseCandidate;
 import io.gobridge.mqtt.runtime.Backoff;
-import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.store.BrokerName;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tracks for a standby which replica leads, and reports a {@link LeaseSnapshot} to the
@@ -26,8 +22,6 @@ import org.slf4j.LoggerFactory;
  * the lease may call a method, unless the method says otherwise.
  */
 public final class LeaderTracker {
-
-	private static final Logger logger = LoggerFactory.getLogger(LeaderTracker.class);
 
 	private final ElectionCoordinator coordinator;
 
@@ -165,24 +159,14 @@ public final class LeaderTracker {
 	}
 
 	/**
-	 * Reports that this replica has taken the lease, and warns if the previous leader
-	 * used another broker. Called before the session connects.
+	 * Reports that this replica has taken the lease. Called before the session connects.
 	 * @param writer runs the statements that store the broker row
 	 * @return the reporter that must be told of each renewal
 	 */
 	public RenewalReporter tookLease(Executor writer) {
 		Duration trial = this.trials.next();
-		BrokerRow earlier = this.coordinator.await((facts) -> facts.tookLease(trial)).lease().brokerRow();
+		this.coordinator.await((facts) -> facts.tookLease(trial));
 		this.sawLeader = true;
-		if (earlier != null && earlier.reached() && !this.broker.isSameBroker(earlier.broker())) {
-			logger.warn(
-					"Session '{}': its lease and inbox were last used by {} with {}, and this replica takes them over "
-							+ "with {}. Unless the application is moving there, stop it, and give it a database or a "
-							+ "{}client-id of its own. {}",
-					this.coordinator.sessionName(), LogText.escaped(earlier.holder()),
-					LogText.escaped(earlier.broker().toString()), this.broker, this.coordinator.keys().own(),
-					Runbook.OTHER_BROKER);
-		}
 		return new RenewalReporter(this.coordinator, new BrokerRowWriter(this.table, writer),
 				new LeaseYielder(this.coordinator));
 	}

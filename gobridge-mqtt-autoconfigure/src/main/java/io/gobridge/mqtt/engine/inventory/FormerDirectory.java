@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
+import io.gobridge.mqtt.engine.DiskInboxCheck;
 import io.gobridge.mqtt.engine.EmbeddedStores;
 import io.gobridge.mqtt.engine.EngineSettings;
 import io.gobridge.mqtt.engine.InboxMarks;
@@ -124,6 +125,7 @@ final class FormerDirectory {
 		 */
 		void moveTo(Path target) {
 			EngineSettings settings = FormerDirectory.this.settings;
+			inboxes().forEach(new DiskInboxCheck(settings, FormerDirectory.this.own.store().rule())::checkOwner);
 			Set<String> sessions = new HashSet<>(Set.of(FormerDirectory.this.own.session()));
 			inboxes().forEach((inbox) -> sessions.add(StoreSettings.sessionOf(inbox)));
 			PauseTransfer.fromDirectory(FormerDirectory.this.own.store().pauses(), sessions);

@@ -4,6 +4,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
 
+import io.gobridge.mqtt.store.StoreRule;
+
 /**
  * The value of a session's {@code store.import-from}. Each name is either the owner of
  * stored records, such as {@code app/default}, or the client identifier of an inbox in a
@@ -17,11 +19,11 @@ record ImportNames(List<String> values) {
 	 * The prefix of a name whose records are imported only from the database. The import
 	 * then does not require an old store directory.
 	 */
-	static final String ONLY_DATABASE = "jdbc:";
+	static final String ONLY_DATABASE = StoreRule.ONLY_DATABASE;
 
 	/** Returns the name under which a session's own records are stored. */
 	static String of(String application, String session) {
-		return application.isEmpty() ? session : application + "/" + session;
+		return StoreRule.importName(application, session);
 	}
 
 	/**

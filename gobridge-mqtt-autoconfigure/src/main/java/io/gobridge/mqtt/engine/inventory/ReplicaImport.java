@@ -20,6 +20,7 @@ import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.ProblemKind;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.store.StoreException;
+import io.gobridge.mqtt.store.StoreRule;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -121,7 +122,11 @@ final class ReplicaImport implements LeaseLeadership.Precondition, AutoCloseable
 		this.inboxes.look(this.inventory.databases());
 		List<String> used = this.inboxes.clientIds(FormerInbox::isInUse);
 		boolean exists = this.directory.exists();
-		lacksDirectory(used.isEmpty() && !exists && this.names.needsDirectory(this.inboxes.clientIds((any) -> true)));
+		// Replicas that move to another broker have all their records in the database.
+		StoreRule rule = this.inventory.assignment(this.session).store().rule();
+		boolean moving = rule != null && rule.isMoving();
+		lacksDirectory(used.isEmpty() && !exists && !moving
+				&& this.names.needsDirectory(this.inboxes.clientIds((any) -> true)));
 		if (!used.isEmpty()) {
 			report("replicas still use the inbox of " + LogText.escaped(used.toString()),
 					"It continues when all of them have stopped. If they are to stay, remove their name from " + key()

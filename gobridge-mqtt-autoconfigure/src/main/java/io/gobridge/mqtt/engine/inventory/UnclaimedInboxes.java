@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -18,6 +19,8 @@ import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.StoreSettings;
 import io.gobridge.mqtt.inbox.ClosedInbox;
 import io.gobridge.mqtt.inbox.Inbox;
+import io.gobridge.mqtt.runtime.LogText;
+import io.gobridge.mqtt.store.StoreDirectory;
 import io.gobridge.mqtt.store.StoreException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -124,6 +127,10 @@ public final class UnclaimedInboxes {
 	private void importOrReport(Path inbox, SessionEngine neighbour) {
 		String name = StoreSettings.sessionOf(inbox);
 		SessionEngine importer = importerOf(name).orElse(null);
+		String owner = Objects.requireNonNullElse(StoreDirectory.applicationOf(inbox), this.application);
+		if (importer != null) {
+			importer.diskInbox().checkOwner(inbox);
+		}
 		try (ClosedInbox source = neighbour.settings().openInbox(inbox)) {
 			long backlog = source.backlog();
 			if (importer != null) {
@@ -139,7 +146,7 @@ public final class UnclaimedInboxes {
 						name);
 			}
 			else if (backlog > 0) {
-				report(neighbour, inbox, "holds " + backlog + " messages");
+				report(neighbour, inbox, owner, "holds " + backlog + " messages");
 			}
 			else {
 				unmark(inbox);
@@ -152,16 +159,16 @@ public final class UnclaimedInboxes {
 			// Do not report a locked inbox: it belongs to another application in the same
 			// directory.
 			if (ex.getKind() != StoreException.Kind.IN_USE) {
-				report(neighbour, inbox, "cannot be read (" + ex.getProblem() + ")");
+				report(neighbour, inbox, owner, "cannot be read (" + ex.getProblem() + ")");
 			}
 		}
 	}
 
-	private void report(SessionEngine engine, Path inbox, String state) {
+	private void report(SessionEngine engine, Path inbox, String owner, String state) {
 		String name = StoreSettings.sessionOf(inbox);
 		LeftInboxCheck.offerImport(engine, inbox.toString(),
 				"the inbox " + inbox + " " + state + ", but there is no session '" + name + "' to read it",
-				ImportNames.of(this.application, name),
+				LogText.escaped(ImportNames.of(owner, name)),
 				" If the client id changed too, as its default does with the name, set " + engine.session().keys().own()
 						+ "client-id to the old one: the broker keeps messages for it.");
 	}

@@ -189,6 +189,14 @@ public final class LeaseCandidate implements AutoCloseable {
 	}
 
 	/**
+	 * Reads the name of the application that has last taken the lease. That is this
+	 * replica's if none has.
+	 */
+	public String lastApplication() throws SQLException {
+		return this.table.application();
+	}
+
+	/**
 	 * Makes {@link #tryWrites} also test the subscription ledger, which is in the same
 	 * database. Called before any other method.
 	 */

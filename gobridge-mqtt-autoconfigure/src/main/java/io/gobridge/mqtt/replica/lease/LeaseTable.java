@@ -85,6 +85,13 @@ final class LeaseTable implements AutoCloseable {
 			.get(0);
 	}
 
+	String application() throws SQLException {
+		List<String> names = this.connection.query(
+				"SELECT APPLICATION_NAME FROM GOBRIDGE_SESSION_LEASE WHERE INBOX_ID = ?",
+				(row) -> JdbcText.read(row, "APPLICATION_NAME"), inbox());
+		return names.isEmpty() ? this.identity.application() : names.get(0);
+	}
+
 	/** Takes the lease, unless it has changed since it was read. */
 	boolean take(LeaseRow read, Fence next) throws SQLException {
 		JdbcText holder = Fence.text("HOLDER", next.holder());

@@ -1,8 +1,10 @@
 package io.gobridge.mqtt.application.inbox;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
@@ -18,8 +20,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.core.NestedExceptionUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -36,8 +40,6 @@ class InboxOfAnotherApplicationTests {
 
 	private static final int BACKLOG = 300;
 
-	private static final String WARNING = "takes over";
-
 	@AutoClose
 	private final MosquittoBroker broker = MosquittoBroker.run();
 
@@ -48,34 +50,49 @@ class InboxOfAnotherApplicationTests {
 
 	@Test
 	@Tag("smoke")
-	void backlogIsHandledWithOneWarningThatGivesBothNamesAndTheCount(CapturedOutput output) {
+	void backlogIsRefusedAndStaysForItsApplication() {
 		run("telemetry", "default", this::leaveBacklog);
-		run("billing", "default", (engine) -> register(engine, false));
+		for (String inbox : List.of("true", "false")) {
+			assertRefused(runner("billing", "default", "inbox.enabled=" + inbox),
+					"holds 300 messages of application 'telemetry', and this is application 'billing'",
+					"its own gobridge.mqtt.store.path", "add 'telemetry/default' to gobridge.mqtt.store.import-from");
+		}
+		run("telemetry", "default", this::handleBacklog);
+	}
+
+	@Test
+	void importThatNamesTheOwnerTakesTheBacklogOnce() {
+		run("telemetry", "default", this::leaveBacklog);
+		assertRefused(runner("billing", "default", "store.import-from=billing/default"), "application 'telemetry'");
+		run("billing", "default", (engine) -> register(engine, false), "store.import-from=telemetry/default");
+		assertRefused(runner("telemetry", "default"), "messages of application 'billing'");
 		run("billing", "default", this::handleBacklog);
-
-		assertThat(output.getAll().lines().filter((line) -> line.contains(WARNING))).singleElement()
-			.asString()
-			.contains("WARN", "application 'billing' takes over 300 messages that application 'telemetry' left",
-					"gobridge.mqtt.store.path");
 	}
 
 	@Test
-	void applicationThatOnlyInspectsTheInboxDoesNotHideItsOwner(CapturedOutput output) {
+	void inboxOfAnotherSessionIsImportedOnlyByTheNameOfItsOwner(CapturedOutput output) {
 		run("telemetry", "default", this::leaveBacklog);
-		run("audit", "other", (engine) -> assertThat(output).contains("holds 300 messages"));
-		run("", "default", this::handleBacklog);
-
-		assertThat(output)
-			.contains("an application without a name takes over 300 messages that application 'telemetry' left");
+		run("audit", "other", (engine) -> assertThat(output).contains("holds 300 messages", "add 'telemetry/default'"));
+		assertRefused(runner("audit", "other", "store.import-from=audit/default"), "application 'telemetry'");
+		assertRefused(runner("", "default"), "this is an application without a name");
+		run("audit", "other", this::handleBacklog, "store.import-from=telemetry/default");
 	}
 
 	@Test
-	void ownBacklogAndEmptyInboxGiveNoWarning(CapturedOutput output) {
+	void emptyInboxPassesToAnotherApplication() {
 		run("telemetry", "default", this::leaveBacklog);
 		run("telemetry", "default", this::handleBacklog);
-		run("billing", "default", (engine) -> register(engine, true));
+		this.handled.set(0);
+		run("billing", "default", this::leaveBacklog);
+		run("billing", "default", this::handleBacklog);
+	}
 
-		assertThat(output).doesNotContain(WARNING);
+	private static void assertRefused(ApplicationContextRunner application, String... texts) {
+		application.run((context) -> {
+			assertThat(context).hasFailed();
+			assertThat(NestedExceptionUtils.getMostSpecificCause(context.getStartupFailure()))
+				.hasMessageContainingAll(texts);
+		});
 	}
 
 	private void leaveBacklog(SessionEngine engine) {
@@ -105,13 +122,18 @@ class InboxOfAnotherApplicationTests {
 			.join();
 	}
 
-	private void run(String application, String session, Consumer<SessionEngine> test) {
+	private void run(String application, String session, Consumer<SessionEngine> test, String... keys) {
+		runner(application, session, keys)
+			.run((context) -> test.accept(context.getBean(SessionEngines.class).all().iterator().next()));
+	}
+
+	private ApplicationContextRunner runner(String application, String session, String... keys) {
 		String prefix = session.equals("default") ? "gobridge.mqtt." : "gobridge.mqtt.sessions." + session + ".";
-		TestApplication.runner()
+		return TestApplication.runner()
 			.withPropertyValues("spring.application.name=" + application, "gobridge.mqtt.inbox.enabled=true",
 					"gobridge.mqtt.store.path=" + this.store, prefix + "url=" + this.broker.url(),
 					prefix + "client-id=client-" + application)
-			.run((context) -> test.accept(context.getBean(SessionEngines.class).all().iterator().next()));
+			.withPropertyValues(Stream.of(keys).map(prefix::concat).toArray(String[]::new));
 	}
 
 }

@@ -123,7 +123,8 @@ class DecisionTableTests {
 			ElectionDecision decision = ElectionDecision.of(facts);
 			for (ConnectionProblem problem : ConnectionProblem.values()) {
 				boolean expected = switch (problem) {
-					case OTHER_BROKER -> facts.has(ElectionFlag.WATCHING_LEASE) && hasOtherBroker(facts);
+					case OTHER_BROKER ->
+						facts.has(ElectionFlag.WATCHING_LEASE) && facts.lease().eligible() && hasOtherBroker(facts);
 					case DOWN -> facts.failure() != null && !isRefused(facts);
 					case REFUSED -> isRefused(facts);
 					case UNREACHED -> !decision.ready() && !isRefused(facts);

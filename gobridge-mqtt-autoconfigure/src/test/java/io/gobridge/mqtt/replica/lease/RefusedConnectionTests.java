@@ -13,6 +13,7 @@ import io.gobridge.mqtt.store.EnabledIfMariaDb;
 import io.gobridge.mqtt.store.JdbcFailures;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.MariaDbUser;
+import io.gobridge.mqtt.store.StoreRule;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -62,7 +63,8 @@ class RefusedConnectionTests {
 	private JdbcOutbox outbox() {
 		JdbcOutbox outbox = new JdbcOutbox(new JdbcStore(this.user.dataSource(), Runnable::run), "commands", 9, "",
 				SessionClock.SYSTEM);
-		outbox.sendsTo(new OutboxBroker(this.schema, "commands", new BrokerName("tcp://broker", null), ""));
+		outbox.sendsTo(new OutboxBroker(this.schema, "commands", new StoreRule("default", "", false,
+				new BrokerName("tcp://broker", null), StoreRule.Declaration.NONE, true)));
 		return outbox;
 	}
 

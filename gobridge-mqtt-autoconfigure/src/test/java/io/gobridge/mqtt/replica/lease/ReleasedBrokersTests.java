@@ -12,16 +12,15 @@ import io.gobridge.mqtt.store.BrokerName;
 import io.gobridge.mqtt.store.BrokerSchema;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.JdbcStore;
+import io.gobridge.mqtt.store.StoreRule;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /**
  * Checks that the broker rows written by earlier releases can still be read. The tests do
@@ -29,7 +28,6 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @Tag("slow")
 @Tag("promise")
-@ExtendWith(OutputCaptureExtension.class)
 class ReleasedBrokersTests {
 
 	@ParameterizedTest
@@ -42,7 +40,7 @@ class ReleasedBrokersTests {
 			"cf3a79a6, H2, 10440, 89b1af77", "cf3a79a6, POSTGRESQL, 10442, 566ff2ad",
 			"cf3a79a6, MARIADB, 10443, 2b2d573d" })
 	void theBrokersThatAReleaseRecordedForALeaseAndAnOutboxAreRead(String release, DatabaseKind kind, int port,
-			String holder, CapturedOutput output) throws SQLException {
+			String holder) throws SQLException {
 		DataSource database = kind.createAsOf(release);
 		new ResourceDatabasePopulator(kind.released(release + "/brokers")).execute(database);
 		String address = "tcp://127.0.0.1:" + port;
@@ -53,9 +51,13 @@ class ReleasedBrokersTests {
 
 		JdbcOutbox outbox = new JdbcOutbox(new JdbcStore(database, Runnable::run), "commands", 9, "",
 				SessionClock.SYSTEM);
-		outbox.sendsTo(new OutboxBroker(new BrokerSchema(), "commands", new BrokerName(address, "south"), ""));
-		assertThat(outbox.hold().join()).isTrue();
-		assertThat(output).contains("'commands' was last sent to " + address + " (cluster-id north)");
+		outbox.sendsTo(new OutboxBroker(new BrokerSchema(), "commands", new StoreRule("default", "", false,
+				new BrokerName(address, "south"), StoreRule.Declaration.NONE, true)));
+		// The lease stands for a running replica of the recorded broker.
+		assertThat(new JdbcOutbox(new JdbcStore(database, Runnable::run), "commands", 9, "", SessionClock.SYSTEM).hold()
+			.join()).isTrue();
+		assertThatThrownBy(outbox.hold()::join)
+			.hasMessageContaining("belongs to the broker " + address + " (cluster-id north)");
 	}
 
 }
