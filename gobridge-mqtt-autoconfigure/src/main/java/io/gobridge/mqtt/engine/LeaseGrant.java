@@ -32,6 +32,9 @@ final class LeaseGrant implements Grant {
 
 	final RenewalReporter renewalReporter;
 
+	/** Whether the leader has freed the lease on purpose, and has not lost it. */
+	volatile boolean handedOver;
+
 	private final LeaseLeadership.Precondition precondition;
 
 	private final Function<BooleanSupplier, @Nullable Lease> nextTenure;

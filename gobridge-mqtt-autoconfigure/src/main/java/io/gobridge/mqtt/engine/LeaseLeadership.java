@@ -243,7 +243,7 @@ public final class LeaseLeadership implements Leadership, GrantSource, ReplicaSt
 
 	private void reportEnd(LeaseGrant held) {
 		this.degradations.end(ProblemKind.INBOX_NOT_OPEN, OPENING);
-		if (held.isLeading() && this.wanted) {
+		if (held.isLeading() && this.wanted && !held.handedOver) {
 			logger.warn("Session '{}': this replica has lost its lease, and stands by. The next leader handles "
 					+ "what this one has stored and not finished", this.session);
 		}
@@ -427,6 +427,7 @@ public final class LeaseLeadership implements Leadership, GrantSource, ReplicaSt
 			.thenCompose((none) -> held.whenWhole())
 			.completeOnTimeout(null, CLOSE_SECONDS, TimeUnit.SECONDS)
 			.thenCompose((none) -> {
+				held.handedOver = true;
 				held.release();
 				return held.lease().release().thenApply((taken) -> taken && !this.last);
 			});

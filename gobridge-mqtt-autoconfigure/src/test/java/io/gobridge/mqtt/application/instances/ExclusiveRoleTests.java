@@ -12,7 +12,10 @@ import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.event.EventListener;
 import org.springframework.integration.annotation.EndpointId;
@@ -82,7 +85,8 @@ class ExclusiveRoleTests extends ExclusiveFixture {
 	}
 
 	@Test
-	void theOnlyInstanceLeadsAgainAfterItHasYielded() {
+	@ExtendWith(OutputCaptureExtension.class)
+	void theOnlyInstanceLeadsAgainAfterItHasYielded(CapturedOutput output) {
 		try (RunningApplication only = application().start().awaitActive()) {
 			AbstractLeaderEvent granted = awaitRole(only, true);
 			granted.getContext().yield();
@@ -90,6 +94,7 @@ class ExclusiveRoleTests extends ExclusiveFixture {
 			awaitRole(only, true);
 			this.device.publish("strokes/1", 1, "after");
 			eventually().until(() -> only.bean(PressLine.class).handled.contains("after"));
+			assertThat(output).doesNotContain("has lost its lease");
 		}
 	}
 
