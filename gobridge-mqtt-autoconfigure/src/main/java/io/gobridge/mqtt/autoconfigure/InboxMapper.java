@@ -30,7 +30,7 @@ final class InboxMapper {
 	 */
 	static RouterSettings.Inbox map(ConnectionProperties properties, SessionMode mode, boolean bypassed,
 			int narrowWindow) {
-		PresetKeys keys = PresetKeys.of(properties);
+		PresetKeys keys = PresetKeys.of(properties, mode);
 		long maxSize = properties.getInbox().getMaxSize().toBytes();
 		if (keys.minQos() != 0 && keys.minQos() != 1) {
 			throw new InvalidSettingException("inbox.min-qos", "is " + keys.minQos(),

@@ -333,7 +333,7 @@ final class PropertiesMapper {
 				new RouterSettings.Outages(Objects.requireNonNullElse(route.getOnOutage(), OnOutage.DEFAULT),
 						RetryMapper.exceptions("route.outage-exceptions", route.getOutageExceptions()),
 						route.getOutageTimeout(), route.getOutageTestInterval(),
-						PresetKeys.of(this.properties).httpOutages()),
+						PresetKeys.of(this.properties, settings.mode()).httpOutages()),
 				this.properties.getDeadLetter().getHourlyLimitPerTopic());
 	}
 
@@ -484,7 +484,7 @@ final class PropertiesMapper {
 		}
 		ReplicaKeys keys = ReplicaKeys.of(this.properties);
 		return new StoreSettings(path, keys.ledgerStore(), baseline, ledger.getUnknownHistory(), keys.deadLetterStore(),
-				topic, deadLetter.getMaxRecords(), clusterId, PresetKeys.of(this.properties).onLocked(),
+				topic, deadLetter.getMaxRecords(), clusterId, PresetKeys.of(this.properties, session.mode()).onLocked(),
 				deadLetter.getRetention());
 	}
 

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
  * Settles one delivery for one route. Works once, from any thread, without I/O on the
  * calling thread; every further call results in {@link SettlementResult#ALREADY_SETTLED}.
  * <p>
- * A message from the inbox, as with a preset, is acknowledged to the broker once it is
+ * A message from the inbox, as by default, is acknowledged to the broker once it is
  * stored. Settling it concerns only this route, and waits neither for other messages nor
  * for a connection.
  * <p>

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.autoconfigure;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import io.gobridge.mqtt.autoconfigure.properties.PresetKeys;
 import io.gobridge.mqtt.engine.OnLocked;
+import io.gobridge.mqtt.session.SessionMode;
 import org.junit.jupiter.api.Test;
 
 import static io.gobridge.mqtt.autoconfigure.PresetTests.bind;
@@ -35,6 +36,14 @@ class DefaultPresetTests {
 		assertThat(PresetKeys.of(bind("session.mode=ephemeral"))).isEqualTo(NONE);
 		assertThat(PresetKeys.of(bind("session.mode=ephemeral", "inbox.enabled=true")).inbox()).isTrue();
 		assertThat(PresetKeys.of(bind("session.mode=ephemeral", "preset=resilient"))).isEqualTo(RESILIENT);
+	}
+
+	@Test
+	void theModeThatACustomizerSetsChoosesTheDefault() {
+		assertThat(map(bind(), (name, session) -> session.mode(SessionMode.EPHEMERAL)).router().inbox())
+			.isEqualTo(map(bind("session.mode=ephemeral")).router().inbox());
+		assertThat(map(bind(), (name, session) -> session.mode(SessionMode.EPHEMERAL)).stores().onLocked())
+			.isEqualTo(OnLocked.FAIL);
 	}
 
 	@Test

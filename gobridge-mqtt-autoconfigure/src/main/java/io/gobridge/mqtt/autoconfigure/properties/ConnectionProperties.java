@@ -3,6 +3,7 @@ package io.gobridge.mqtt.autoconfigure.properties;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.gobridge.mqtt.session.SessionMode;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
@@ -137,7 +138,11 @@ public class ConnectionProperties {
 	}
 
 	public Preset getPreset() {
-		return (this.presetIsSet || this.session.getMode().isDurable()) ? this.preset : Preset.NONE;
+		return presetFor(this.session.getMode());
+	}
+
+	Preset presetFor(SessionMode mode) {
+		return (this.presetIsSet || mode.isDurable()) ? this.preset : Preset.NONE;
 	}
 
 	public void setPreset(Preset preset) {

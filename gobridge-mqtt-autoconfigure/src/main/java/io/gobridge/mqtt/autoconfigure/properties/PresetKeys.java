@@ -20,9 +20,14 @@ public record PresetKeys(boolean inbox, int minQos, boolean isolateFailures, boo
 		boolean httpOutages) {
 
 	public static PresetKeys of(ConnectionProperties session) {
+		return of(session, session.getSession().getMode());
+	}
+
+	/** The same for the mode that the session has after its customizers. */
+	public static PresetKeys of(ConnectionProperties session, SessionMode mode) {
 		RouteProperties route = session.getRoute();
-		boolean resilient = session.getPreset() != Preset.NONE;
-		boolean inbox = isExclusive(session) || asksForInbox(session);
+		boolean resilient = session.presetFor(mode) != Preset.NONE;
+		boolean inbox = isExclusive(session) || session.getInbox().enabledOr(resilient);
 		boolean resilientInbox = resilient && inbox;
 		return new PresetKeys(inbox, Objects.requireNonNullElse(session.getInbox().getMinQos(), resilientInbox ? 0 : 1),
 				Objects.requireNonNullElse(route.getIsolateFailures(), resilientInbox),
@@ -33,16 +38,12 @@ public record PresetKeys(boolean inbox, int minQos, boolean isolateFailures, boo
 
 	/** Whether the properties switch off an inbox that the session has all the same. */
 	public static boolean ignoresSwitchedOffInbox(ConnectionProperties session) {
-		return isExclusive(session) && !asksForInbox(session);
+		return isExclusive(session) && !session.getInbox().enabledOr(session.getPreset() != Preset.NONE);
 	}
 
 	/** Whether {@code inbox.enabled} is set. */
 	public static boolean setsInbox(ConnectionProperties session) {
 		return session.getInbox().enabledIsSet();
-	}
-
-	private static boolean asksForInbox(ConnectionProperties session) {
-		return session.getInbox().enabledOr(session.getPreset() != Preset.NONE);
 	}
 
 	private static boolean isExclusive(ConnectionProperties session) {
