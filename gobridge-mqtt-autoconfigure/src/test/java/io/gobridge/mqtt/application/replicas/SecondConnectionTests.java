@@ -287,13 +287,14 @@ class SecondConnectionTests {
 			.hasSize(3);
 	}
 
-	@Test
-	void aStandbyForANewBrokerLeavesNothingThereThatStopsItsTakeover() {
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void aStandbyForANewBrokerLeavesNothingThereThatStopsItsTakeover(boolean imports) {
 		MosquittoBroker old = this.site.open(MosquittoBroker.run());
 		FleetReplica leader = this.site.replica(old.url()).awaitLeading();
 		startBroker(true);
-		FleetReplica moved = replica().awaitStandby();
-		await().until(moved::isReady);
+		FleetReplica moved = replica("store.import-from=" + (imports ? "jdbc:fleet/default" : "")).awaitStandby();
+		await().until(() -> moved.isReady() == imports);
 		old.stop();
 		leader.close();
 		moved.awaitLeading();
