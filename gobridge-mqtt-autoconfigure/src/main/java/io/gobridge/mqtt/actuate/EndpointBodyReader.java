@@ -84,7 +84,10 @@ public final class EndpointBodyReader {
 			.mapToLong((parts) -> parts.session().settings().maxPayloadSize())
 			.max()
 			.orElse(0);
-		return (int) Math.min(MAX_SIZE + MAX_ESCAPE_SIZE * maxPayloadSize, MAX_CORRECTION_SIZE);
+		// A body is held several times while it is read, so a large payload cannot have
+		// all its bytes escaped.
+		long affordable = Math.max(2 * maxPayloadSize, Runtime.getRuntime().maxMemory() / 16);
+		return (int) Math.min(MAX_SIZE + Math.min(MAX_ESCAPE_SIZE * maxPayloadSize, affordable), MAX_CORRECTION_SIZE);
 	}
 
 	/**

@@ -154,6 +154,13 @@ final class MqttRouteConfiguration implements RouteConfiguration, SmartInitializ
 	}
 
 	@Override
+	public int maxPayloadSize(String session) {
+		String name = session.isEmpty() ? this.sessions.primary() : session(session);
+		long bytes = this.properties.connectionOrCommon(name).getSession().getMaxPayloadSize().toBytes();
+		return (int) Math.min(bytes, 1 << 30);
+	}
+
+	@Override
 	public List<String> formerly(String id) {
 		String configured = find(id);
 		List<String> ids = (configured != null) ? Objects.requireNonNull(this.overrides.get(configured)).formerly()

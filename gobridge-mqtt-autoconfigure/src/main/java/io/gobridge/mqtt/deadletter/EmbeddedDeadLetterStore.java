@@ -10,14 +10,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 import io.gobridge.mqtt.Runbook;
+import io.gobridge.mqtt.runtime.Overdraft;
 import io.gobridge.mqtt.store.EmbeddedStore;
+import io.gobridge.mqtt.store.InboxRoom;
 import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.store.StoreTransaction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Dead letters in the embedded store, up to a maximum number of records. Once it is
- * reached, writes fail until records are deleted: none is ever dropped to make room.
+ * reached, writes fail until records are deleted: none is ever dropped to make room. A
+ * large payload is refused as too large if it would take the {@link InboxRoom}.
  * <p>
  * Concurrent writes share one write to the disk.
  */
@@ -81,9 +84,16 @@ public final class EmbeddedDeadLetterStore implements DeadLetterStore {
 		String id = deadLetter.id();
 		byte[] metadata = DeadLetterCodec.metadata(deadLetter.metadata());
 		byte[] message = DeadLetterCodec.message(deadLetter);
+		boolean large = Overdraft.isLarge(deadLetter.delivery().payload().length);
 		return this.store.update((transaction) -> {
 			if (transaction.size(METADATA) >= this.maxRecords && !transaction.contains(METADATA, id)) {
 				throw full();
+			}
+			if (large && !transaction.contains(METADATA, id)
+					&& !InboxRoom.allows(this.store.directory(), transaction.liveBytes(), message.length)) {
+				throw new StoreException(StoreException.Kind.TOO_LARGE, this.store.directory().toString(),
+						"has no room for a dead letter of " + message.length + " bytes beside the inboxes",
+						"Redrive or delete large dead letters, or enlarge the volume. " + Runbook.STORE_FULL, null);
 			}
 			transaction.put(METADATA, id, metadata);
 			transaction.put(MESSAGE, id, message);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
 
 import io.gobridge.mqtt.store.EmbeddedStore;
 import io.gobridge.mqtt.store.FieldReader;
@@ -67,13 +68,14 @@ public final class EmbeddedRetryStore implements RetryStore {
 	}
 
 	@Override
-	public CompletableFuture<Taken> take(Instant now, Instant until, Instant latest, int limit) {
+	public CompletableFuture<Taken> take(Instant now, Instant until, Instant latest, int limit, LongPredicate room) {
 		return this.store.inspect((transaction) -> transaction.size(this.schedule), 0)
-			.thenCompose((records) -> (records > 0) ? takeDue(now, until, latest, limit)
+			.thenCompose((records) -> (records > 0) ? takeDue(now, until, latest, limit, room)
 					: CompletableFuture.completedFuture(new Taken(List.of(), 0, null)));
 	}
 
-	private CompletableFuture<Taken> takeDue(Instant now, Instant until, Instant latest, int limit) {
+	private CompletableFuture<Taken> takeDue(Instant now, Instant until, Instant latest, int limit,
+			LongPredicate room) {
 		return this.store.submit((transaction) -> {
 			List<Due> all = new ArrayList<>();
 			transaction.forEachAfter(this.schedule, "", (id, bytes) -> {
@@ -85,7 +87,8 @@ public final class EmbeddedRetryStore implements RetryStore {
 			List<StoredRetry> taken = new ArrayList<>();
 			long pageBytes = 0;
 			for (Due due : all) {
-				if (taken.size() >= limit || pageBytes >= PAGE_BYTES || due.entry.due > now.toEpochMilli()) {
+				if (taken.size() >= limit || pageBytes >= PAGE_BYTES || due.entry.due > now.toEpochMilli()
+						|| !room.test(transaction.length(this.messages, due.id))) {
 					return new Taken(taken, all.size(), Instant.ofEpochMilli(due.entry.due));
 				}
 				Entry mine = new Entry(until.toEpochMilli(), due.entry.retries, due.entry.taken + 1);

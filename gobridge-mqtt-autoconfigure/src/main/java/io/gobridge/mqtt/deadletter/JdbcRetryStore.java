@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.SessionClock;
@@ -34,7 +35,7 @@ public final class JdbcRetryStore implements RetryStore {
 
 	private static final String TOO_LATE = "UPDATE GOBRIDGE_RETRY SET DUE_AT = ? WHERE OWNER = ? AND DUE_AT > ?";
 
-	private static final String DUE = "SELECT ID, TAKEN FROM GOBRIDGE_RETRY "
+	private static final String DUE = "SELECT ID, TAKEN, OCTET_LENGTH(CONTENT) FROM GOBRIDGE_RETRY "
 			+ "WHERE OWNER = ? AND DUE_AT <= ? ORDER BY DUE_AT, ID LIMIT ?";
 
 	private static final String READ = "SELECT CONTENT, RETRIES, TAKEN FROM GOBRIDGE_RETRY WHERE ID = ?";
@@ -116,7 +117,7 @@ public final class JdbcRetryStore implements RetryStore {
 	}
 
 	@Override
-	public CompletableFuture<Taken> take(Instant now, Instant until, Instant latest, int limit) {
+	public CompletableFuture<Taken> take(Instant now, Instant until, Instant latest, int limit, LongPredicate room) {
 		long added = this.added.get();
 		CompletableFuture<Boolean> needed = (added == this.emptyAt) ? this.watch.hasMessages(this.owner)
 				: CompletableFuture.completedFuture(true);
@@ -125,7 +126,7 @@ public final class JdbcRetryStore implements RetryStore {
 			close();
 		}
 		return needed
-			.thenCompose((any) -> any ? takeAndCount(now, until, latest, limit)
+			.thenCompose((any) -> any ? takeAndCount(now, until, latest, limit, room)
 					: CompletableFuture.completedFuture(new Taken(List.of(), 0, null)))
 			.thenApply((taken) -> {
 				this.emptyAt = (taken.records() == 0) ? added : -1;
@@ -133,13 +134,14 @@ public final class JdbcRetryStore implements RetryStore {
 			});
 	}
 
-	private CompletableFuture<Taken> takeAndCount(Instant now, Instant until, Instant latest, int limit) {
+	private CompletableFuture<Taken> takeAndCount(Instant now, Instant until, Instant latest, int limit,
+			LongPredicate room) {
 		return this.store.submit((template) -> {
 			JdbcClient client = JdbcClient.create(template);
 			List<StoredRetry> taken = new ArrayList<>();
 			if (limit > 0) {
 				client.sql(TOO_LATE).params(now.toEpochMilli(), this.owner, latest.toEpochMilli()).update();
-				taken.addAll(takeDue(client, now, until, limit));
+				taken.addAll(takeDue(client, now, until, limit, room));
 			}
 			return client.sql(SIZE).param(this.owner).query((row, number) -> {
 				long records = row.getLong(1);
@@ -150,15 +152,18 @@ public final class JdbcRetryStore implements RetryStore {
 	}
 
 	/** Reads the content row by row, because drivers load a whole result. */
-	private List<StoredRetry> takeDue(JdbcClient client, Instant now, Instant until, int limit) {
+	private List<StoredRetry> takeDue(JdbcClient client, Instant now, Instant until, int limit, LongPredicate room) {
 		List<Due> candidates = client.sql(DUE)
 			.params(this.owner, now.toEpochMilli(), limit)
-			.query((row, number) -> new Due(row.getString(1), row.getInt(2)))
+			.query((row, number) -> new Due(row.getString(1), row.getInt(2), row.getLong(3)))
 			.list();
 		List<StoredRetry> taken = new ArrayList<>();
 		long bytes = 0;
 		for (Due due : candidates) {
-			if (bytes < PAGE_BYTES && client.sql(TAKE)
+			if (bytes >= PAGE_BYTES || !room.test(due.bytes())) {
+				break;
+			}
+			if (client.sql(TAKE)
 				.params(until.toEpochMilli(), due.id(), due.taken(), now.toEpochMilli())
 				.update() == 1) {
 				StoredRetry retry = client.sql(READ)
@@ -215,7 +220,7 @@ public final class JdbcRetryStore implements RetryStore {
 		this.watch.remove(this.owner);
 	}
 
-	private record Due(String id, int taken) {
+	private record Due(String id, int taken, long bytes) {
 	}
 
 }

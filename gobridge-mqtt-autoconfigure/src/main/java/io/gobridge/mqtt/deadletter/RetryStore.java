@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
 
 import org.jspecify.annotations.Nullable;
 
@@ -37,9 +38,16 @@ public interface RetryStore {
 	 * @param latest the latest time that a message can have been given: one that is due
 	 * after it was stored while the clock was wrong, and is due now
 	 * @param limit how many at most
+	 * @param room asked with the size of each message before it is taken. The first
+	 * refusal ends the taking
 	 * @return the messages, none of them taken by another instance
 	 */
-	CompletableFuture<Taken> take(Instant now, Instant until, Instant latest, int limit);
+	CompletableFuture<Taken> take(Instant now, Instant until, Instant latest, int limit, LongPredicate room);
+
+	/** Takes messages of any size. */
+	default CompletableFuture<Taken> take(Instant now, Instant until, Instant latest, int limit) {
+		return take(now, until, latest, limit, (bytes) -> true);
+	}
 
 	/**
 	 * Sets when taken messages are due, without counting another retry. Leaves out

@@ -42,6 +42,7 @@ import io.gobridge.mqtt.inbox.queue.RouteHistory;
 import io.gobridge.mqtt.inbox.queue.SingleRecords;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.runtime.MemoryBudget;
+import io.gobridge.mqtt.runtime.Overdraft;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.store.ReadErrors;
@@ -220,8 +221,12 @@ public final class Inbox {
 	 */
 	public static Inbox open(InboxSettings settings, Executor executor, SessionLoop loop, Degradations degradations,
 			Runnable changed) {
-		Inbox inbox = new Inbox(settings, executor, loop, degradations, changed);
-		inbox.storeLacking();
+		Inbox inbox;
+		Overdraft.Scope copies = Overdraft.COPIES.open();
+		try (copies) {
+			inbox = new Inbox(settings, executor, loop, degradations, changed);
+			inbox.storeLacking();
+		}
 		inbox.attempt(MAINTAINED, inbox::checkpoint);
 		inbox.setTimer();
 		return inbox;
@@ -602,12 +607,13 @@ public final class Inbox {
 	 */
 	private void work() {
 		int seen = this.signals.get();
-		try {
+		try (Overdraft.Scope copies = Overdraft.COPIES.open()) {
 			boolean more = step();
 			// Keep the thread while the next commit is delayed to collect more messages.
 			// Each step of that delay lasts a millisecond, and would otherwise need a new
 			// task in the executor's queue.
 			while (more && !this.busy) {
+				copies.repay();
 				more = step();
 			}
 			if (more || !this.signals.compareAndSet(seen, 0)) {

@@ -164,7 +164,7 @@ public @interface MqttRoute {
 	/**
 	 * How payloads are compressed. They are inflated for every parameter except
 	 * {@link io.gobridge.mqtt.message.MqttDelivery}. One that is damaged, or inflates
-	 * beyond {@code gobridge.mqtt.routes.<id>.max-inflated-size} (1 MB), is a conversion
+	 * beyond {@code gobridge.mqtt.routes.<id>.max-inflated-size}, is a conversion
 	 * failure.
 	 * @return {@code gzip}, which passes uncompressed payloads through; {@code deflate},
 	 * with or without a zlib header; empty for no compression

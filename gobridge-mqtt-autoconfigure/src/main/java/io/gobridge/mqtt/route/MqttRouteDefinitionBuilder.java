@@ -88,7 +88,10 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 
 	private ContentEncoding contentEncoding = ContentEncoding.IDENTITY;
 
-	private int maxInflatedSize = RouteContent.DEFAULT_MAX_INFLATED_SIZE;
+	private @Nullable Integer maxInflatedSize;
+
+	/** The payload limit of the route's session, if the route inflates payloads. */
+	private int maxPayloadSize;
 
 	private @Nullable MqttRouteHandler handler;
 
@@ -258,9 +261,10 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 	}
 
 	/**
-	 * Sets the size that a payload may inflate to, by default 1 MB. A larger one is a
+	 * Sets the size that a payload may inflate to. By default that is
+	 * {@code session.max-payload-size}, but at least 1 MB. A larger payload is a
 	 * conversion failure. A batch or a shared transaction ends once its payloads together
-	 * have inflated to this size.
+	 * have inflated to the size that is set here, or else to 1 MB.
 	 * @param size up to 1 GB
 	 * @return this
 	 */
@@ -279,8 +283,10 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 	}
 
 	RouteContent content() {
-		return new RouteContent(this.contentType, this.contentEncoding, this.maxInflatedSize,
-				new PayloadRemedies(this.id), true, this.warnings);
+		int total = (this.maxInflatedSize != null) ? this.maxInflatedSize : RouteContent.LEAST_INFLATED_SIZE;
+		int size = (this.maxInflatedSize != null) ? total : Math.max(total, this.maxPayloadSize);
+		return new RouteContent(this.contentType, this.contentEncoding, size, total, new PayloadRemedies(this.id), true,
+				this.warnings);
 	}
 
 	/**
@@ -419,7 +425,10 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 	 */
 	boolean configure(RouteConfiguration configuration) {
 		this.configuredBy = configuration.configure(this.id, this);
-		return this.configuredBy != null;
+		int before = this.maxPayloadSize;
+		this.maxPayloadSize = (this.contentEncoding != ContentEncoding.IDENTITY)
+				? configuration.maxPayloadSize(this.session) : 0;
+		return this.configuredBy != null || this.maxPayloadSize != before;
 	}
 
 	/** Whether two routes differ at most in the instances of their handlers. */

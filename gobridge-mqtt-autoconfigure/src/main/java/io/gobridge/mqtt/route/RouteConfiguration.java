@@ -57,6 +57,15 @@ public interface RouteConfiguration {
 	}
 
 	/**
+	 * The payload limit of a session, which its routes' payloads may also inflate to.
+	 * @param session as the route names it, or empty
+	 * @return the limit in bytes, or 0 if it is unknown
+	 */
+	default int maxPayloadSize(String session) {
+		return 0;
+	}
+
+	/**
 	 * The session that a route means.
 	 * @param name the name as the route spells it
 	 * @return the name as it is configured

@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.runtime;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 
@@ -69,7 +71,7 @@ public final class MemoryBudget {
 
 	/**
 	 * The bytes that one session holds. The caller enforces the limit, and may exceed it
-	 * by one message.
+	 * by one message. A large one needs an {@link Overdraft} for that.
 	 */
 	public final class Share {
 
@@ -80,6 +82,8 @@ public final class MemoryBudget {
 		private static final long CLOSED = Long.MIN_VALUE / 2;
 
 		private final AtomicLong held = new AtomicLong();
+
+		private final Map<Overdraft, Overdraft.Account> overdrafts = new ConcurrentHashMap<>();
 
 		public long floor() {
 			return MemoryBudget.this.floor;
@@ -134,8 +138,26 @@ public final class MemoryBudget {
 			}
 		}
 
+		/**
+		 * Adds the bytes of a large message, if it {@linkplain Overdraft#fits fits} into
+		 * what is free.
+		 */
+		public boolean addIfFits(long bytes) {
+			synchronized (MemoryBudget.this) {
+				boolean fits = Overdraft.fits(bytes, free());
+				add(fits ? bytes : 0);
+				return fits;
+			}
+		}
+
+		/** This share's account for the large messages that do not fit into it. */
+		public Overdraft.Account overdraft(Overdraft stage) {
+			return this.overdrafts.computeIfAbsent(stage, Overdraft::newAccount);
+		}
+
 		/** Returns all borrowed bytes to the pool. Later changes have no effect. */
 		public void close() {
+			this.overdrafts.values().forEach((account) -> account.lowerTo(0));
 			changed(this.held.getAndSet(CLOSED), 0);
 		}
 

@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.session;
 
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.runtime.Overdraft;
 
 /**
  * A PUBLISH packet that arrived whole but that no handler may get. It must still be
@@ -15,4 +16,15 @@ import io.gobridge.mqtt.message.MqttDelivery;
  */
 public record PoisonMessage(ConnectionListener.Poison kind, String problem, int reasonCode, MqttDelivery delivery,
 		int payloadSize, int packetId) {
+
+	/**
+	 * Returns how much is kept of a payload that is over the limit. Its beginning is
+	 * enough to tell what it was, and more would only fill the dead-letter store.
+	 * @param maxPayloadSize the limit in bytes
+	 * @return the size in bytes
+	 */
+	public static int keptOfOversized(int maxPayloadSize) {
+		return Math.min(maxPayloadSize, Overdraft.SMALL);
+	}
+
 }

@@ -262,7 +262,7 @@ public record SessionSettings(String name, SessionMode mode, SessionProtocol pro
 
 		private boolean receiveMaximumSet;
 
-		private int maxPayloadSize = 256 * 1024;
+		private int maxPayloadSize = SessionDefaults.MAX_PAYLOAD_SIZE;
 
 		private ConnectRequest.@Nullable Will will;
 

@@ -99,9 +99,17 @@ public final class FrameFile implements Closeable {
 		for (byte[] value : values) {
 			length = Math.addExact(length, value.length);
 		}
-		ByteBuffer bytes = ByteBuffer.allocate(length).position(StoreBatch.HEADER).put(list);
-		values.forEach(bytes::put);
-		StoreIo.write(this.channel, StoreBatch.withHeader(bytes, this.salt, sequence, list.length), at);
+		// A frame ends with a large value, which is not copied once more.
+		byte[] last = values.isEmpty() ? list : values.get(values.size() - 1);
+		boolean apart = last != list && last.length > StoreIo.PIECE;
+		ByteBuffer bytes = ByteBuffer.allocate(apart ? length - last.length : length)
+			.position(StoreBatch.HEADER)
+			.put(list);
+		(apart ? values.subList(0, values.size() - 1) : values).forEach(bytes::put);
+		StoreIo.write(this.channel, StoreBatch.withHeader(bytes, this.salt, sequence, list.length, length), at);
+		if (apart) {
+			StoreIo.write(this.channel, ByteBuffer.wrap(last), at + length - last.length);
+		}
 		return at + length;
 	}
 

@@ -48,14 +48,15 @@ final class StoreBatch {
 		for (Write write : writes) {
 			behind = put(bytes, write, behind);
 		}
-		return withHeader(bytes, salt, sequence, listLength);
+		return withHeader(bytes, salt, sequence, listLength, bytes.limit());
 	}
 
 	/**
 	 * Fills in the header of a buffer that holds a list and its values behind it.
+	 * @param length the size of the whole frame, of which the buffer may lack the end
 	 */
-	static ByteBuffer withHeader(ByteBuffer bytes, long salt, long sequence, int listLength) {
-		long valuesLength = bytes.limit() - HEADER - listLength;
+	static ByteBuffer withHeader(ByteBuffer bytes, long salt, long sequence, int listLength, int length) {
+		long valuesLength = length - HEADER - listLength;
 		bytes.putInt(0, MAGIC).putLong(4, sequence).putInt(12, listLength).putLong(16, valuesLength);
 		bytes.putInt(24, checksum(salt, bytes.array(), HEADER, listLength));
 		bytes.putInt(28, checksum(salt, bytes.array(), 0, 28));

@@ -80,7 +80,7 @@ final class StoreIndex {
 
 		private byte @Nullable [] value;
 
-		private final int length;
+		final int length;
 
 		private final int checksum;
 

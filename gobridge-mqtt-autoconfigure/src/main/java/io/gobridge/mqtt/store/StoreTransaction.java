@@ -40,6 +40,19 @@ public final class StoreTransaction {
 	}
 
 	/**
+	 * Returns the size of a value, or 0 if there is none. Reads nothing from the disk.
+	 */
+	public int length(String table, String key) {
+		StoreIndex.Slot slot = this.index.table(table).get(key);
+		return (slot != null) ? slot.length : 0;
+	}
+
+	/** The size of all values and keys before this operation. */
+	public long liveBytes() {
+		return this.index.liveBytes();
+	}
+
+	/**
 	 * Whether there is a value. Reads nothing from the disk.
 	 * @param table the table
 	 * @param key the key

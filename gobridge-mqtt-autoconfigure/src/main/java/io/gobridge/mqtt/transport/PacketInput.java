@@ -3,15 +3,18 @@ package io.gobridge.mqtt.transport;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.net.SocketTimeoutException;
 import java.util.Arrays;
 
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.runtime.Overdraft;
 import io.gobridge.mqtt.transport.codec.MalformedPacketException;
 import io.gobridge.mqtt.transport.codec.PacketFrames;
 
 /**
- * Reads a connection's bytes, and frames and dispatches its packets.
+ * Reads a connection's bytes, and frames and dispatches its packets. A large packet stays
+ * in the socket until the process has {@linkplain Overdraft#PACKETS room} for it.
  */
 @RunsOn(RunsOn.Kind.WIRE)
 final class PacketInput {
@@ -27,6 +30,9 @@ final class PacketInput {
 	private final PacketFrames frames;
 
 	private final InboundPackets packets;
+
+	/** The loan for a large buffer. */
+	private final Overdraft.Account overdraft = Overdraft.PACKETS.newAccount();
 
 	private byte[] buffer = new byte[BUFFER];
 
@@ -58,6 +64,7 @@ final class PacketInput {
 			}
 		}
 		finally {
+			this.overdraft.lowerTo(0);
 			this.connectionEnd.leaveReader();
 		}
 	}
@@ -135,8 +142,23 @@ final class PacketInput {
 	}
 
 	private void makeRoom(int size) {
+		if (this.overdraft.held() > 0 && this.start > 0) {
+			// The large packet is dispatched. A further one has to wait for its turn.
+			this.buffer = Arrays.copyOfRange(this.buffer, this.start, this.start + BUFFER);
+			this.end -= this.start;
+			this.start = 0;
+			this.overdraft.lowerTo(0);
+		}
 		int rest = this.end - this.start;
 		if (size > this.buffer.length) {
+			if (Overdraft.isLarge(size) && !this.overdraft.take(size, this::endsWait)) {
+				if (!this.connectionEnd.isDecided()) {
+					this.connection.lost(new InterruptedIOException("Interrupted while waiting for memory"));
+				}
+				this.start = 0;
+				this.end = 0;
+				return;
+			}
 			this.buffer = Arrays.copyOfRange(this.buffer, this.start, this.start + size);
 		}
 		else if (this.buffer.length > BUFFER && size <= BUFFER && rest <= BUFFER) {
@@ -150,6 +172,12 @@ final class PacketInput {
 		}
 		this.start = 0;
 		this.end = rest;
+	}
+
+	private boolean endsWait() {
+		// The broker is not silent: its bytes wait in the socket.
+		this.connection.keepAlive().received();
+		return this.connectionEnd.isDecided();
 	}
 
 }

@@ -22,6 +22,7 @@ import io.gobridge.mqtt.router.AckOrder;
 import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.MqttCredentialsProvider;
 import io.gobridge.mqtt.session.ReconnectSettings;
+import io.gobridge.mqtt.session.SessionDefaults;
 import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionProtocol;
 import io.gobridge.mqtt.session.SessionSettings;
@@ -76,7 +77,7 @@ class PropertiesMapperTests {
 		assertThat(settings.session().addresses()).containsExactly("mqtt://localhost:1883");
 		assertThat(settings.session().mode()).isEqualTo(SessionMode.PERSISTENT);
 		assertThat(settings.session().expiry()).isEqualTo(Duration.ofDays(7));
-		assertThat(settings.session().maxPayloadSize()).isEqualTo(256 * 1024);
+		assertThat(settings.session().maxPayloadSize()).isEqualTo(SessionDefaults.MAX_PAYLOAD_SIZE);
 		assertThat(settings.session().will()).isNull();
 		assertThat(settings.router().ackOrder()).isEqualTo(AckOrder.RECEIVED);
 		assertThat(settings.router().onFailure()).isEqualTo(OnFailure.DEAD_LETTER);

@@ -237,7 +237,7 @@ class RunbookCommandsTests extends PresetFixture {
 	private void causeTrouble() {
 		this.device.publish("invoices", 1, "1");
 		this.device.publish("meters/1", 1, "1");
-		this.device.publish("meters/2", 1, new byte[300_000]);
+		this.device.publish("meters/2", 1, new byte[17 << 20]);
 		hang();
 		eventually().untilAsserted(() -> assertThat(query("mqtt/default", "[.degraded, .routes[].heldKeys, .losses]"))
 			.contains("OUTAGE", "RETRY", "poison"));

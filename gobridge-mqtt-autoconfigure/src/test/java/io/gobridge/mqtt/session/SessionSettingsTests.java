@@ -31,7 +31,7 @@ class SessionSettingsTests {
 		assertThat(settings.addresses()).containsExactly("mqtt://localhost:1883");
 		assertThat(settings.expirySeconds()).isEqualTo(604800);
 		assertThat(settings.receiveMaximum()).isEqualTo(192);
-		assertThat(settings.maxPayloadSize()).isEqualTo(262144);
+		assertThat(settings.maxPayloadSize()).isEqualTo(SessionDefaults.MAX_PAYLOAD_SIZE);
 		assertThat(settings.keepAlive()).isEqualTo(Duration.ofSeconds(30));
 		assertThat(settings.drainTimeout()).isEqualTo(Duration.ofSeconds(25));
 	}

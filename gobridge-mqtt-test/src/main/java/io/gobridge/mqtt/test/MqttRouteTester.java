@@ -6,12 +6,14 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
+import io.gobridge.mqtt.engine.DeadLetterStorage;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.publish.RequestStatistics;
@@ -20,7 +22,11 @@ import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttRouteSnapshot;
 import io.gobridge.mqtt.route.RouteState;
 import io.gobridge.mqtt.router.support.ReplyIntake;
+import io.gobridge.mqtt.router.support.RouterStatistics;
+import io.gobridge.mqtt.router.support.RouterStatistics.DeadLetterOutcome;
 import io.gobridge.mqtt.runtime.LogText;
+import io.gobridge.mqtt.runtime.Loss;
+import io.gobridge.mqtt.session.ConnectionListener.Poison;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import io.gobridge.mqtt.test.MqttRouteResult.Outcome;
@@ -228,6 +234,9 @@ public final class MqttRouteTester {
 
 	private MqttRouteResult send(ManagedSession session, TestMessage message, Duration timeout) {
 		Map<String, Counts> before = routes(session, message.topic());
+		if (message.published().payload().length > session.settings().maxPayloadSize()) {
+			return sendOversized(session, message, before.keySet(), timeout);
+		}
 		if (isReply(session, message)) {
 			before.keySet()
 				.removeIf((route) -> replies(session).isWithheld(message.delivered(session.name(), 0, 0, new int[0]),
@@ -253,6 +262,30 @@ public final class MqttRouteTester {
 			// An unsettled message would hold up the following ones.
 			wireless.disconnect();
 		}
+		return new MqttRouteResult(outcome, outcomes, this.broker.published(), this.deadLetters.all());
+	}
+
+	/** No route gets such a message, so the session's counts tell what became of it. */
+	private MqttRouteResult sendOversized(ManagedSession session, TestMessage message, Set<String> routes,
+			Duration timeout) {
+		SessionEngine engine = this.engines.get(session.name());
+		RouterStatistics statistics = engine.router().statistics();
+		LongSupplier kept = () -> Stream
+			.of(DeadLetterOutcome.WRITTEN, DeadLetterOutcome.SHORTENED, DeadLetterOutcome.DIVERTED)
+			.mapToLong((outcome) -> statistics.deadLetterCount(RouterStatistics.NO_ROUTE, outcome))
+			.sum();
+		LongSupplier dropped = (engine.settings().stores().deadLetters() == DeadLetterStorage.NONE)
+				? () -> statistics.poisonCount(Poison.PAYLOAD)
+				: () -> engine.parts().losses().count(Loss.FLOOD_DROPPED);
+		long keptBefore = kept.getAsLong();
+		long droppedBefore = dropped.getAsLong();
+		BooleanSupplier awaited = () -> kept.getAsLong() == keptBefore && dropped.getAsLong() == droppedBefore;
+		wireless(session).deliver(session.name(), message, awaited);
+		Outcome outcome = !await(() -> !awaited.getAsBoolean(), timeout) ? Outcome.UNSETTLED
+				: (kept.getAsLong() > keptBefore) ? Outcome.DEAD_LETTERED : Outcome.DROPPED;
+		wireless(session).forget(awaited);
+		Map<String, Outcome> outcomes = new LinkedHashMap<>();
+		routes.forEach((route) -> outcomes.put(route, outcome));
 		return new MqttRouteResult(outcome, outcomes, this.broker.published(), this.deadLetters.all());
 	}
 

@@ -23,6 +23,12 @@ record SentMessage(String session, String topic, byte[] payload, int qos, boolea
 				this.packetId, this.identifiers);
 	}
 
+	SentMessage cutTo(int size) {
+		return new SentMessage(this.session, this.topic, Arrays.copyOf(this.payload, size), this.qos, this.retained,
+				this.duplicate, this.contentType, this.responseTopic, this.correlationData, this.messageExpiry,
+				this.userProperties, this.receivedAt, this.packetId, this.identifiers);
+	}
+
 	@Override
 	public boolean payloadIsUtf8() {
 		return false;

@@ -43,7 +43,8 @@ final class WirelessBroker implements BrokerConnector {
 	@Override
 	public BrokerConnection connect(ConnectRequest request, PacketIdentifiers identifiers,
 			ConnectionListener listener) {
-		return session(request.clientId()).connect(request.cleanStart() || request.sessionExpiry() == 0, listener);
+		return session(request.clientId()).connect(request.cleanStart() || request.sessionExpiry() == 0,
+				request.maxPayloadSize(), listener);
 	}
 
 	WirelessSession session(String clientId) {

@@ -9,9 +9,11 @@ import io.gobridge.mqtt.session.BrokerConnection;
 import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.ConnectionClosedException;
 import io.gobridge.mqtt.session.ConnectionListener;
+import io.gobridge.mqtt.session.ConnectionListener.Poison;
 import io.gobridge.mqtt.session.ConnectionListener.PublishAnswer;
 import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.OutboundPublish;
+import io.gobridge.mqtt.session.PoisonMessage;
 import io.gobridge.mqtt.session.SubscriptionAck;
 import io.gobridge.mqtt.session.SubscriptionRequest;
 
@@ -24,6 +26,8 @@ final class WirelessConnection implements BrokerConnection {
 
 	private final WirelessSession session;
 
+	private final int maxPayloadSize;
+
 	private final ConnectionListener listener;
 
 	private final Executor reader;
@@ -33,7 +37,8 @@ final class WirelessConnection implements BrokerConnection {
 	/** Only used by the reader. */
 	private boolean closed;
 
-	WirelessConnection(WirelessSession session, ConnectionListener listener, Executor reader) {
+	WirelessConnection(WirelessSession session, int maxPayloadSize, ConnectionListener listener, Executor reader) {
+		this.maxPayloadSize = maxPayloadSize;
 		this.session = session;
 		this.listener = listener;
 		this.reader = reader;
@@ -53,7 +58,13 @@ final class WirelessConnection implements BrokerConnection {
 
 	/** Called by the reader. */
 	void deliver(SentMessage message) {
-		if (this.up) {
+		int size = message.payload().length;
+		if (this.up && size > this.maxPayloadSize) {
+			this.listener.poison(new PoisonMessage(Poison.PAYLOAD,
+					"the payload has more than " + this.maxPayloadSize + " bytes", 0,
+					message.cutTo(PoisonMessage.keptOfOversized(this.maxPayloadSize)), size, message.packetId()));
+		}
+		else if (this.up) {
 			this.listener.publish(message, message.packetId(), message.identifiers());
 		}
 	}

@@ -53,10 +53,11 @@ final class WirelessSession {
 	/**
 	 * A client connects.
 	 * @param clean whether to discard everything from its last connection
+	 * @param maxPayloadSize the largest payload that the client hands to a handler
 	 * @param listener receives what the client would read
 	 */
-	BrokerConnection connect(boolean clean, ConnectionListener listener) {
-		WirelessConnection next = new WirelessConnection(this, listener, this.reader);
+	BrokerConnection connect(boolean clean, int maxPayloadSize, ConnectionListener listener) {
+		WirelessConnection next = new WirelessConnection(this, maxPayloadSize, listener, this.reader);
 		this.reader.execute(() -> {
 			if (clean) {
 				this.subscriptions.clear();

@@ -71,13 +71,13 @@ class WirelessSessionTests {
 
 	@Test
 	void aMessageThatIsSentWhileTheClientConnectsComesOnce() {
-		this.session.connect(false, this.listener);
+		this.session.connect(false, 1024, this.listener);
 		send();
 		assertThat(this.received).extracting(MqttDelivery::duplicate).containsExactly(false);
 	}
 
 	private void connect() {
-		this.session.connect(false, this.listener);
+		this.session.connect(false, 1024, this.listener);
 		read();
 	}
 

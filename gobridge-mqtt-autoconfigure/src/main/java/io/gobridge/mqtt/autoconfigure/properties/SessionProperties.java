@@ -6,6 +6,7 @@ import java.time.temporal.ChronoUnit;
 import io.gobridge.mqtt.reconcile.BrokerType;
 import io.gobridge.mqtt.router.AckOrder;
 import io.gobridge.mqtt.session.OnLoss;
+import io.gobridge.mqtt.session.SessionDefaults;
 import io.gobridge.mqtt.session.SessionMode;
 import org.jspecify.annotations.Nullable;
 
@@ -81,9 +82,10 @@ public final class SessionProperties {
 
 	/**
 	 * Maximum size of a payload that is handed to a handler. Larger messages become dead
-	 * letters, cut to this size.
+	 * letters, cut to 256KB at most. If not set, 16MB, or a thirty-second of a smaller
+	 * heap.
 	 */
-	private DataSize maxPayloadSize = DataSize.ofKilobytes(256);
+	private DataSize maxPayloadSize = DataSize.ofBytes(SessionDefaults.MAX_PAYLOAD_SIZE);
 
 	/**
 	 * Order in which messages are acknowledged.

@@ -477,6 +477,7 @@ public final class InboxLog<O extends RecordOwner> {
 
 	public void close() {
 		this.segments.values().forEach(Segment::closeFile);
+		this.space.close();
 		this.directory.release();
 	}
 

@@ -5,6 +5,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 
 import io.gobridge.mqtt.store.CompactionRoom;
+import io.gobridge.mqtt.store.InboxRoom;
 import io.gobridge.mqtt.store.StoreDirectory;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,8 @@ public final class InboxSpace {
 
 	private @Nullable FileStore volume;
 
+	private @Nullable InboxRoom room;
+
 	private long segmentSize;
 
 	private long reserve;
@@ -84,6 +87,7 @@ public final class InboxSpace {
 			FileStore store = Files.getFileStore(this.directory.path());
 			long total = store.getTotalSpace();
 			this.volume = (total > 0) ? store : null;
+			this.room = (total > 0) ? new InboxRoom(store, this.maxSize) : null;
 			if (total > 0 && total < this.maxSize) {
 				logger.warn(
 						"Session '{}': the volume of the inbox {} has {} MB, less than {}inbox.max-size ({} MB), so "
@@ -102,6 +106,9 @@ public final class InboxSpace {
 	 */
 	public void measure(long bytes) {
 		this.writeRefused = false;
+		if (this.room != null) {
+			this.room.resize(this.maxSize - bytes);
+		}
 		try {
 			this.usable = (this.volume != null) ? Math.min(UNLIMITED, CompactionRoom.usableSpace(this.volume))
 					: UNLIMITED;
@@ -116,6 +123,12 @@ public final class InboxSpace {
 		divide(bytes);
 		if (this.usable < this.reserve / 4) {
 			releaseReserveFile();
+		}
+	}
+
+	void close() {
+		if (this.room != null) {
+			this.room.close();
 		}
 	}
 

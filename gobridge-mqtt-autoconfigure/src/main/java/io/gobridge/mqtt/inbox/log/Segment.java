@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.function.Predicate;
 
 import io.gobridge.mqtt.runtime.Closeables;
+import io.gobridge.mqtt.runtime.Overdraft;
 import io.gobridge.mqtt.store.FieldReader;
 import io.gobridge.mqtt.store.FieldWriter;
 import io.gobridge.mqtt.store.FrameFile;
@@ -181,6 +182,7 @@ public final class Segment<O extends RecordOwner> {
 	}
 
 	public byte @Nullable [] value(InboxRecord<?> record) throws IOException {
+		Overdraft.COPIES.hold(record.length());
 		return file().value(record.at(), record.length(), record.checksum(), this.length);
 	}
 

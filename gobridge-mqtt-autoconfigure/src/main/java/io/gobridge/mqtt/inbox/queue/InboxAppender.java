@@ -17,6 +17,7 @@ import io.gobridge.mqtt.inbox.log.InboxLog;
 import io.gobridge.mqtt.inbox.log.InboxRecord;
 import io.gobridge.mqtt.inbox.log.InboxSpace;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.runtime.Overdraft;
 import io.gobridge.mqtt.store.SharedVolume;
 import org.jspecify.annotations.Nullable;
 
@@ -209,6 +210,7 @@ public final class InboxAppender {
 		long at;
 		try {
 			for (PendingAppend append : batch) {
+				Overdraft.COPIES.hold(append.size());
 				byte[] value = MessageCodec.encode(append.message, append.identifiers);
 				values.add(value);
 				messages.add(append.message);

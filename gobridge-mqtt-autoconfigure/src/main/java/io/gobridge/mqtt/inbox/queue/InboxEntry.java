@@ -37,6 +37,9 @@ public final class InboxEntry {
 	 */
 	long at;
 
+	/** The bytes that the reader has borrowed from an overdraft for this entry. */
+	int overdrawn;
+
 	private final QueueKey key;
 
 	/**
@@ -55,8 +58,13 @@ public final class InboxEntry {
 		this.sequence = record.sequence();
 		this.size = record.size();
 		this.receivedAt = record.receivedAt();
-		this.weight = HeapSize.of(512 + delivery.estimatedSize());
+		this.weight = weightOf(delivery.estimatedSize());
 		this.delivery = delivery;
+	}
+
+	/** The heap that the entry of a message of this size takes. */
+	static int weightOf(int size) {
+		return HeapSize.of(512 + size);
 	}
 
 	/**

@@ -210,6 +210,7 @@ public final class InboxReadScheduler {
 				this.health.succeeded(reader.action);
 			}
 			reader.failed = false;
+			reader.reviewOverdraft();
 			this.readAhead.track(reader);
 		}
 	}
@@ -236,10 +237,12 @@ public final class InboxReadScheduler {
 					continue;
 				}
 				readers.add(reader);
-				if (!reader.behind && !reader.held && reader.hasRoom() && !hasCopies(record, reader)) {
+				if (!reader.behind && !reader.held && reader.hasRoom() && !hasCopies(record, reader)
+						&& reader.reserve(record, false)) {
 					InboxEntry entry = queue.handOut(record, messages.get(i));
 					entry.at = valueAt;
 					reader.add(entry);
+					reader.endReservation(false);
 				}
 				else if (!reader.behind) {
 					reader.behind = true;

@@ -11,8 +11,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
+import io.gobridge.mqtt.inbox.log.InboxRecord;
 import io.gobridge.mqtt.inbox.log.Segment;
 import io.gobridge.mqtt.runtime.MemoryBudget;
+import io.gobridge.mqtt.runtime.Overdraft;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,6 +99,21 @@ public final class InboxReader {
 
 	private volatile boolean recallStarved;
 
+	/** Whether the next record is large, and waits for an {@link Overdraft}. */
+	private volatile boolean awaitsOverdraft;
+
+	private volatile boolean paused;
+
+	private final Runnable retryOverdraft = this::retryOverdraft;
+
+	/**
+	 * The room for the large record that is being loaded, and the part of it that is
+	 * borrowed. Both are only for the thread of the inbox.
+	 */
+	private int reserved;
+
+	private int borrowed;
+
 	public InboxReader(Callbacks inbox, QueueKey key, int window, MemoryBudget.Share memory, Runnable available) {
 		this.inbox = inbox;
 		this.key = key;
@@ -116,6 +133,17 @@ public final class InboxReader {
 			this.inbox.refill().run();
 		}
 		return entry;
+	}
+
+	/**
+	 * Says whether the consumer is paused. A paused consumer's large messages stay on
+	 * disk, so that they do not take the room of other routes.
+	 */
+	public void setPaused(boolean paused) {
+		if (this.paused != paused) {
+			this.paused = paused;
+			retryOverdraft();
+		}
 	}
 
 	/** Finishes an entry. The next checkpoint makes that durable. */
@@ -164,6 +192,9 @@ public final class InboxReader {
 		if (entry.release()) {
 			(entry.recalled ? this.recalledBytes : this.bytes).addAndGet(-entry.weight);
 			this.memory.add(-entry.weight);
+			if (entry.overdrawn > 0) {
+				overdraft(entry.recalled).repay(entry.overdrawn);
+			}
 		}
 	}
 
@@ -204,7 +235,8 @@ public final class InboxReader {
 	}
 
 	/**
-	 * Whether reading is waiting for memory. It continues when an entry is settled.
+	 * Whether reading is waiting for memory. It continues when an entry is settled, which
+	 * for a large message may be an entry of another reader.
 	 */
 	public boolean isStarved() {
 		return this.behind && this.ready.isEmpty() && !hasMemory();
@@ -237,11 +269,84 @@ public final class InboxReader {
 	/**
 	 * Whether the reader may load another message. A reader may use as much memory as is
 	 * still free in the shared budget. A reader that uses no memory may always load a
-	 * message.
+	 * small message.
 	 */
 	private boolean hasMemory() {
 		long held = this.bytes.get();
-		return held == 0 || held < this.memory.free();
+		return !this.awaitsOverdraft && (held == 0 || held < this.memory.free());
+	}
+
+	/**
+	 * Finds room for a record that is about to be loaded. {@link #endReservation} must
+	 * follow, once its entry is added or its read has failed.
+	 * @return {@code false} if the record is large and has to wait
+	 */
+	boolean reserve(InboxRecord<?> record, boolean recall) {
+		if (!Overdraft.isLarge(record.length())) {
+			return true;
+		}
+		int weight = InboxEntry.weightOf(record.length());
+		if (!this.memory.addIfFits(weight)) {
+			if (!borrow(weight, recall)) {
+				return false;
+			}
+			this.borrowed = weight;
+			this.memory.add(weight);
+		}
+		this.reserved = weight;
+		return true;
+	}
+
+	private boolean borrow(int weight, boolean recall) {
+		if (recall) {
+			this.recallStarved = !overdraft(true).tryTake(weight, this.retryOverdraft);
+			return !this.recallStarved;
+		}
+		// Set the flag first, so that a concurrent retry clears it.
+		this.awaitsOverdraft = true;
+		if (this.paused || !overdraft(false).tryTake(weight, this.retryOverdraft)) {
+			return false;
+		}
+		this.awaitsOverdraft = false;
+		return true;
+	}
+
+	void endReservation(boolean recall) {
+		if (this.reserved > 0) {
+			this.memory.add(-this.reserved);
+			overdraft(recall).repay(this.borrowed);
+			this.reserved = 0;
+			this.borrowed = 0;
+		}
+	}
+
+	private Overdraft.Account overdraft(boolean recall) {
+		// Dead letters can wait long for a full store, and must not hold up routes.
+		return this.memory.overdraft(recall ? Overdraft.RECALLS
+				: (this.key.kind() == QueueKey.Kind.ROUTE) ? Overdraft.ROUTES : Overdraft.DEAD_LETTERS);
+	}
+
+	private void retryOverdraft() {
+		if (this.awaitsOverdraft || this.recallStarved) {
+			this.awaitsOverdraft = false;
+			this.inbox.refill().run();
+		}
+	}
+
+	/**
+	 * Called periodically. Gives back what was borrowed for a consumer that has been
+	 * paused since, and tries a waiting record again, since it may have been discarded.
+	 */
+	void reviewOverdraft() {
+		this.awaitsOverdraft = false;
+		if (this.paused && this.ready.stream().anyMatch((entry) -> entry.overdrawn > 0)) {
+			putBack();
+		}
+	}
+
+	private void passLoanTo(InboxEntry entry) {
+		entry.overdrawn = this.borrowed;
+		this.borrowed = 0;
 	}
 
 	boolean hasRoomForRecall() {
@@ -256,6 +361,7 @@ public final class InboxReader {
 
 	void recalled(@Nullable InboxEntry entry) {
 		if (entry != null) {
+			passLoanTo(entry);
 			this.recalledBytes.addAndGet(entry.weight);
 			this.memory.add(entry.weight);
 		}
@@ -277,6 +383,7 @@ public final class InboxReader {
 			entry.release();
 			return;
 		}
+		passLoanTo(entry);
 		this.bytes.addAndGet(entry.weight);
 		this.memory.add(entry.weight);
 		this.readyCount.incrementAndGet();
@@ -299,6 +406,12 @@ public final class InboxReader {
 	 */
 	void rewind() {
 		this.held = true;
+		putBack();
+	}
+
+	private void putBack() {
+		// Set first, so that the reader never seems exhausted.
+		this.behind = true;
 		// Lock out poll(). An entry that was polled during this loop would overtake the
 		// entries that are put back.
 		synchronized (this.ready) {

@@ -243,6 +243,15 @@ final class ReadAhead {
 
 		private void read(InboxRecord<InboxQueue> record) {
 			Map<InboxReader, List<InboxQueue>> takers = takers(record);
+			try {
+				handOut(record, takers);
+			}
+			finally {
+				takers.keySet().forEach((reader) -> reader.endReservation(false));
+			}
+		}
+
+		private void handOut(InboxRecord<InboxQueue> record, Map<InboxReader, List<InboxQueue>> takers) {
 			MqttDelivery message = takers.isEmpty() ? null : load(record, takers.keySet());
 			if (message == null) {
 				return;
@@ -269,7 +278,7 @@ final class ReadAhead {
 				if (reader == null || !queue.isUnread(record.sequence()) || !this.members.contains(reader)) {
 					continue;
 				}
-				if (takers.containsKey(reader) || reader.hasRoom()) {
+				if (takers.containsKey(reader) || (reader.hasRoom() && reader.reserve(record, false))) {
 					takers.computeIfAbsent(reader, (absent) -> new ArrayList<>(1)).add(queue);
 				}
 				else {

@@ -126,10 +126,16 @@ final class RecordRecall implements InboxReader.Parking {
 		}
 		for (QueueProgress queue : reader.queues) {
 			if (queue.isParked(sequence)) {
+				if (!reader.reserve(queue.parked(sequence), true)) {
+					// The route may be collecting messages that it has to finish first.
+					reader.announce();
+					return false;
+				}
 				InboxEntry entry = read(reader, queue, sequence);
 				if (entry != null) {
 					reader.recalled(entry);
 				}
+				reader.endReservation(true);
 				return entry != null;
 			}
 		}

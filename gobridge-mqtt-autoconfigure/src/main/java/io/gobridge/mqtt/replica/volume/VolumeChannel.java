@@ -7,7 +7,9 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
+import java.util.Arrays;
 
+import io.gobridge.mqtt.runtime.Overdraft;
 import org.jspecify.annotations.Nullable;
 
 /** An open file of a {@link VolumeFileSystem}. For one thread at a time. */
@@ -52,6 +54,12 @@ final class VolumeChannel extends FileChannel {
 		}
 		int length = (int) (Math.min(end, this.cached.end()) - at);
 		target.put(this.cached.content(), (int) (at - this.cached.key()), length);
+		if (Overdraft.isLarge(length)) {
+			// Each open file would otherwise keep a large part of a payload in the heap.
+			int read = (int) (at + length - this.cached.key());
+			byte[] content = this.cached.content();
+			this.cached = new FrameTable.Row(at + length, Arrays.copyOfRange(content, read, content.length));
+		}
 		return length;
 	}
 

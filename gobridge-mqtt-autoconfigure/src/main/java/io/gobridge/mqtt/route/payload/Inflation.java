@@ -8,6 +8,8 @@ import java.util.zip.CRC32;
 import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 
+import io.gobridge.mqtt.runtime.Overdraft;
+
 /**
  * Decompresses one gzip or deflate payload, and fails if the result exceeds a size limit.
  * {@code GZIPInputStream} is not used: with concatenated gzip members, it mistakes a
@@ -27,6 +29,9 @@ final class Inflation {
 
 	private static final int FLAGS_RESERVED = 0xE0;
 
+	/** The heap for a payload, its buffers and its converted value, in its own size. */
+	private static final int COPIES = 4;
+
 	private final ByteBuffer input;
 
 	private final int limit;
@@ -37,11 +42,45 @@ final class Inflation {
 
 	private int size;
 
-	Inflation(byte[] payload, int limit, PayloadRemedies remedies) {
+	/** Whether the bytes are only counted, since they have outgrown a small buffer. */
+	private boolean counting;
+
+	private Inflation(byte[] payload, int limit, PayloadRemedies remedies, long capacity) {
 		this.input = ByteBuffer.wrap(payload).order(ByteOrder.LITTLE_ENDIAN);
 		this.limit = limit;
 		this.remedies = remedies;
-		this.output = new byte[capacity(4L * payload.length + 64)];
+		this.output = new byte[capacity(capacity)];
+	}
+
+	/**
+	 * Inflates a payload. A large result is measured first, so that it takes no heap
+	 * before it has an {@link Overdraft}, and none at all if it exceeds the limit.
+	 * @throws UnreadablePayloadException if it is damaged or too large
+	 */
+	static byte[] inflate(byte[] payload, ContentEncoding encoding, int limit, PayloadRemedies remedies) {
+		Inflation first = new Inflation(payload, limit, remedies, Math.min(4L * payload.length + 64, Overdraft.SMALL));
+		first.run(encoding);
+		if (!first.counting) {
+			return first.result();
+		}
+		first.output = new byte[0];
+		Overdraft.CONVERSIONS.hold((long) COPIES * first.size);
+		Inflation whole = new Inflation(payload, limit, remedies, first.size + 1L);
+		whole.run(encoding);
+		return whole.result();
+	}
+
+	private void run(ContentEncoding encoding) {
+		if (encoding == ContentEncoding.GZIP) {
+			gzip();
+		}
+		else {
+			deflate();
+		}
+	}
+
+	private byte[] result() {
+		return Arrays.copyOf(this.output, this.size);
 	}
 
 	static boolean isGzip(byte[] payload) {
@@ -65,7 +104,7 @@ final class Inflation {
 	 * Inflates all members of gzip data.
 	 * @throws UnreadablePayloadException if it is damaged or too large
 	 */
-	byte[] gzip() {
+	private void gzip() {
 		Inflater inflater = new Inflater(true);
 		try {
 			do {
@@ -76,7 +115,7 @@ final class Inflation {
 				checkTrailer(start);
 			}
 			while (isGzip(this.input.array(), this.input.position()));
-			return finish(true);
+			finish(true);
 		}
 		catch (BufferUnderflowException ex) {
 			throw cutOff("gzip", "");
@@ -93,7 +132,7 @@ final class Inflation {
 	 * Inflates zlib or raw deflate data.
 	 * @throws UnreadablePayloadException if it is damaged or too large
 	 */
-	byte[] deflate() {
+	private void deflate() {
 		if (isGzip(this.input.array())) {
 			throw new UnreadablePayloadException(
 					"The payload is compressed with gzip, not deflate. " + this.remedies.compressed("gzip"));
@@ -105,7 +144,7 @@ final class Inflation {
 			inflate(inflater);
 			// Allow trailing NUL bytes only for zlib. Raw deflate has no checksum, and
 			// uncompressed text with a NUL may inflate by chance.
-			return finish(zlib);
+			finish(zlib);
 		}
 		catch (BufferUnderflowException ex) {
 			throw cutOff("deflate", otherwise);
@@ -146,10 +185,14 @@ final class Inflation {
 	private void inflate(Inflater inflater) throws DataFormatException {
 		inflater.setInput(this.input);
 		while (!inflater.finished()) {
-			if (this.size == this.output.length) {
-				this.output = Arrays.copyOf(this.output, capacity(2L * this.size));
+			if (this.size == this.output.length && !this.counting) {
+				this.counting = this.size >= Overdraft.SMALL;
+				if (!this.counting) {
+					this.output = Arrays.copyOf(this.output, capacity(Math.min(2L * this.size, Overdraft.SMALL)));
+				}
 			}
-			int inflated = inflater.inflate(this.output, this.size, this.output.length - this.size);
+			int from = this.counting ? 0 : this.size;
+			int inflated = inflater.inflate(this.output, from, this.output.length - from);
 			this.size += inflated;
 			if (this.size > this.limit) {
 				throw new UnreadablePayloadException(
@@ -174,8 +217,10 @@ final class Inflation {
 
 	private void checkTrailer(int start) throws DataFormatException {
 		CRC32 checksum = new CRC32();
-		checksum.update(this.output, start, this.size - start);
-		if (this.input.getInt() != (int) checksum.getValue()) {
+		if (!this.counting) {
+			checksum.update(this.output, start, this.size - start);
+		}
+		if (this.input.getInt() != (int) checksum.getValue() && !this.counting) {
 			throw new DataFormatException("wrong checksum");
 		}
 		if (this.input.getInt() != this.size - start) {
@@ -184,17 +229,16 @@ final class Inflation {
 	}
 
 	/**
-	 * Checks that no input is left, and returns the inflated bytes.
+	 * Checks that no input is left.
 	 * @param padded whether trailing NUL bytes are allowed, since firmware in C may send
 	 * the unused rest of its buffer
 	 */
-	private byte[] finish(boolean padded) throws DataFormatException {
+	private void finish(boolean padded) throws DataFormatException {
 		while (this.input.hasRemaining()) {
 			if (this.input.get() != 0 || !padded) {
 				throw new DataFormatException("other bytes follow its end");
 			}
 		}
-		return Arrays.copyOf(this.output, this.size);
 	}
 
 	private UnreadablePayloadException cutOff(String method, String otherwise) {

@@ -19,19 +19,18 @@ import org.springframework.util.unit.DataSize;
  * {@code null} if it is not configured
  * @param encoding how payloads are compressed
  * @param maxInflatedSize the maximum size of a decompressed payload, in bytes
+ * @param maxInflatedTotal the decompressed bytes at which a batch or shared transaction
+ * ends
  * @param remedies the hints in error messages that name these settings
  * @param assumed whether the handler gets messages that have no content type of their
  * own, and so must be able to read {@code contentType}
  * @param warnings collects the warnings about values that conversion has had to guess
  */
 public record RouteContent(@Nullable String contentType, ContentEncoding encoding, int maxInflatedSize,
-		PayloadRemedies remedies, boolean assumed, RouteWarnings warnings) {
+		int maxInflatedTotal, PayloadRemedies remedies, boolean assumed, RouteWarnings warnings) {
 
-	/**
-	 * The default limit for a decompressed payload: four times the default of
-	 * {@code session.max-payload-size}.
-	 */
-	public static final int DEFAULT_MAX_INFLATED_SIZE = 1 << 20;
+	/** The lowest default limit for a decompressed payload. */
+	public static final int LEAST_INFLATED_SIZE = 1 << 20;
 
 	/**
 	 * Settings that leave a delivery unchanged, for a delivery that needs no decoding.
@@ -44,8 +43,8 @@ public record RouteContent(@Nullable String contentType, ContentEncoding encodin
 	 * handler"
 	 */
 	public static RouteContent withoutRoute(String owner) {
-		return new RouteContent(null, ContentEncoding.IDENTITY, DEFAULT_MAX_INFLATED_SIZE, PayloadRemedies.NONE, true,
-				new RouteWarnings(owner));
+		return new RouteContent(null, ContentEncoding.IDENTITY, LEAST_INFLATED_SIZE, LEAST_INFLATED_SIZE,
+				PayloadRemedies.NONE, true, new RouteWarnings(owner));
 	}
 
 	/**
@@ -84,8 +83,8 @@ public record RouteContent(@Nullable String contentType, ContentEncoding encodin
 	 * @param types the content types that the method's annotation lists
 	 */
 	public RouteContent forChoice(List<String> types) {
-		return new RouteContent(this.contentType, this.encoding, this.maxInflatedSize, this.remedies,
-				this.contentType != null && types.contains(this.contentType), this.warnings);
+		return new RouteContent(this.contentType, this.encoding, this.maxInflatedSize, this.maxInflatedTotal,
+				this.remedies, this.contentType != null && types.contains(this.contentType), this.warnings);
 	}
 
 	/**
@@ -154,8 +153,7 @@ public record RouteContent(@Nullable String contentType, ContentEncoding encodin
 	}
 
 	private byte[] inflate(MqttDelivery delivery) {
-		Inflation inflation = new Inflation(delivery.payload(), this.maxInflatedSize, this.remedies);
-		return (this.encoding == ContentEncoding.GZIP) ? inflation.gzip() : inflation.deflate();
+		return Inflation.inflate(delivery.payload(), this.encoding, this.maxInflatedSize, this.remedies);
 	}
 
 }

@@ -4,6 +4,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.function.Supplier;
 
+import io.gobridge.mqtt.runtime.Overdraft;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -25,12 +26,15 @@ public final class TokenLimit {
 
 	/**
 	 * The lowest token limit: enough for 1 MiB of one-digit numbers in JSON. A larger
-	 * payload may have one token per two bytes.
+	 * payload may have one token per two bytes, as far as {@link #MOST} allows.
 	 */
 	private static final int LEAST = 1 << 19;
 
 	/** The approximate size of one token's object in the heap. */
 	private static final int BYTES_PER_TOKEN = 32;
+
+	/** The tokens whose objects would fill a quarter of the heap. */
+	private static final long MOST = Runtime.getRuntime().maxMemory() / 4 / BYTES_PER_TOKEN;
 
 	private TokenLimit() {
 	}
@@ -49,7 +53,7 @@ public final class TokenLimit {
 		if (!references && payload.length <= LEAST / 2) {
 			return;
 		}
-		long limit = Math.max(LEAST, payload.length / 2);
+		long limit = Math.max(LEAST, Math.min(payload.length / 2, MOST));
 		long count = 0;
 		try (JsonParser parser = parsers.get()) {
 			StreamReadConstraints own = parser.streamReadConstraints();
@@ -65,6 +69,7 @@ public final class TokenLimit {
 			throw new StreamConstraintsException("Token count exceeds the maximum allowed (" + limit
 					+ "). Send smaller messages, or set maxTokenCount in the StreamReadConstraints of the mapper");
 		}
+		Overdraft.CONVERSIONS.hold(count * BYTES_PER_TOKEN);
 	}
 
 	private static int length(JsonParser parser) {

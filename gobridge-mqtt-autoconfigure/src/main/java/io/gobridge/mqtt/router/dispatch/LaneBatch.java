@@ -99,7 +99,7 @@ final class LaneBatch extends LaneCollector {
 			this.charged += delivery.charged();
 			this.inflated += inflatedSize;
 			// Leaves room for the messages that arrive while the batch is handled.
-			return countInGroup(delivery) >= this.calls.batch().size() || this.inflated >= content.maxInflatedSize()
+			return countInGroup(delivery) >= this.calls.batch().size() || this.inflated >= content.maxInflatedTotal()
 					|| (delivery.charged() > 0 && 2 * this.charged >= this.lane.memory().allowance());
 		}
 		finally {

@@ -163,7 +163,7 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 				}
 				this.messages.add(message);
 				inflated += content.inflatedSize(delivery.delivery());
-				if (inflated >= content.maxInflatedSize()) {
+				if (inflated >= content.maxInflatedTotal()) {
 					return;
 				}
 			}

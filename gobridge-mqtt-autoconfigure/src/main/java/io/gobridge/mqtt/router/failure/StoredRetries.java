@@ -15,11 +15,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
-
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.deadletter.AbandonedRedriveException;
 import io.gobridge.mqtt.deadletter.CauseChain;
@@ -43,9 +38,14 @@ import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.router.support.RouterStatistics.Event;
 import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.Overdraft;
 import io.gobridge.mqtt.runtime.RetriedWrite;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Hands messages that were stored for later to their routes again, each only once at a
@@ -102,6 +102,11 @@ public final class StoredRetries {
 	private final Set<CompletableFuture<?>> unfinished = ConcurrentHashMap.newKeySet();
 
 	private final AtomicLong records = new AtomicLong();
+
+	/** The loan for the large messages that are under way, or being taken. */
+	private final Overdraft.Account overdraft = Overdraft.RETRIES.newAccount();
+
+	private final Runnable retryOverdraft = this::lookSoon;
 
 	private volatile boolean stopped = true;
 
@@ -171,6 +176,7 @@ public final class StoredRetries {
 	/** Begins with no further message. */
 	public void stop() {
 		this.stopped = true;
+		this.overdraft.lowerTo(0);
 	}
 
 	/**
@@ -265,7 +271,7 @@ public final class StoredRetries {
 		// First, or what is under way could be due as well after the clock was set.
 		CompletableFuture<Void> kept = this.underWay.isEmpty() ? CompletableFuture.completedFuture(null)
 				: this.store.keep(this.underWay.values(), until);
-		kept.thenCompose((none) -> this.store.take(now, until, latest, room))
+		kept.thenCompose((none) -> this.store.take(now, until, latest, room, this::borrow))
 			.whenComplete((taken, failure) -> this.loop.execute(() -> {
 				this.looking = false;
 				if (taken != null) {
@@ -282,7 +288,30 @@ public final class StoredRetries {
 					logger.debug("Session '{}': no messages for later can be read", this.session, failure);
 					lookIn(LONGEST_WAIT);
 				}
+				repay();
 			}));
+	}
+
+	private boolean borrow(long bytes) {
+		boolean room = !Overdraft.isLarge(bytes) || this.overdraft.tryTake(bytes, this.retryOverdraft);
+		if (this.stopped) {
+			this.overdraft.lowerTo(0);
+		}
+		return room;
+	}
+
+	@RunsOn(RunsOn.Kind.SESSION)
+	private void repay() {
+		if (!this.looking) {
+			this.overdraft.lowerTo(
+					this.underWay.values().stream().mapToLong(StoredRetry::bytes).filter(Overdraft::isLarge).sum());
+		}
+	}
+
+	private void lookSoon() {
+		if (!this.stopped) {
+			this.loop.execute(() -> lookIn(Duration.ZERO));
+		}
 	}
 
 	private void looked(RetryStore.Taken taken, Instant now) {
@@ -504,6 +533,7 @@ public final class StoredRetries {
 		}, (next) -> this.loop.schedule(next, LONGEST_WAIT)).start().whenComplete((none, failure) -> {
 			this.underWay.remove(message.id());
 			this.loop.execute(() -> {
+				repay();
 				if ((this.more || this.looking) && !this.stopped) {
 					lookIn(Duration.ZERO);
 				}

@@ -6,9 +6,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import io.gobridge.mqtt.RunsOn;
@@ -80,7 +81,7 @@ public final class HandlerWatch {
 	private boolean looking;
 
 	/** When handlers were first seen with the delivery that they are working on. */
-	private Map<Work, Long> begun = Map.of();
+	private Map<Object, Work> begun = Map.of();
 
 	/** The connection whose window is full, and since when with the same count. */
 	private @Nullable AcknowledgmentTracker full;
@@ -207,9 +208,8 @@ public final class HandlerWatch {
 		this.loop.execute(() -> {
 			if (endsBatch) {
 				// The other messages of its batch begin anew.
-				this.begun = new HashMap<>(this.begun);
-				this.begun.keySet()
-					.removeIf((work) -> work.delivery() instanceof RoutedDelivery other && lane(other) == lane);
+				this.begun = new WeakHashMap<>(this.begun);
+				this.begun.keySet().removeIf((begun) -> begun instanceof RoutedDelivery other && lane(other) == lane);
 			}
 			reportStuck(this.connection.get());
 		});
@@ -228,23 +228,26 @@ public final class HandlerWatch {
 			return Map.of();
 		}
 		long now = this.clock.nanoTime();
-		Map<Work, Long> next = new HashMap<>();
+		// Weak, so that a finished delivery and its payload do not stay until the next
+		// look.
+		Map<Object, Work> next = new WeakHashMap<>();
 		Map<String, Stuck> stuck = new HashMap<>();
-		Predicate<Work> overdue = (work) -> {
-			long since = this.begun.getOrDefault(work, now);
-			next.put(work, since);
-			return now - since >= this.settings.stuckAfter().toNanos();
+		BiPredicate<Object, Integer> overdue = (delivery, probe) -> {
+			Work known = this.begun.get(delivery);
+			Work work = (known != null && known.probe() == probe) ? known : new Work(probe, now);
+			next.put(delivery, work);
+			return now - work.since() >= this.settings.stuckAfter().toNanos();
 		};
 		Consumer<Participant> visitor = (delivery) -> {
 			if (delivery instanceof RoutedDelivery routed && (routed.isWithdrawn() || routed.isRedriven()
 					|| (routed.lane().awaitsTurn() && !routed.isRunning()))) {
 				return;
 			}
-			Work work = new Work(delivery, (delivery instanceof RoutedDelivery routed) ? routed.runningProbe() : 0);
-			if (work.probe() == 0 && delivery instanceof RoutedDelivery routed && routed.route().waitsOutOutage()) {
+			int probe = (delivery instanceof RoutedDelivery routed) ? routed.runningProbe() : 0;
+			if (probe == 0 && delivery instanceof RoutedDelivery routed && routed.route().waitsOutOutage()) {
 				return;
 			}
-			if (overdue.test(work)) {
+			if (overdue.test(delivery, probe)) {
 				if (delivery instanceof RoutedDelivery routed) {
 					routed.rollBackEarlierCalls();
 				}
@@ -269,7 +272,7 @@ public final class HandlerWatch {
 		}
 		for (RedriveSource redelivery : this.redeliveries.all()) {
 			if (redelivery.isWithHandler() && !redelivery.routed().route().waitsOutOutage()
-					&& overdue.test(new Work(redelivery, 0))) {
+					&& overdue.test(redelivery, 0)) {
 				stuck.merge(redelivery.routed().routeId(), describe(redelivery), HandlerWatch::likelierCause);
 			}
 		}
@@ -501,7 +504,7 @@ public final class HandlerWatch {
 	}
 
 	/** Each probe is timed by itself, since it may wait for a pool's timeout. */
-	private record Work(Object delivery, int probe) {
+	private record Work(int probe, long since) {
 	}
 
 	/**

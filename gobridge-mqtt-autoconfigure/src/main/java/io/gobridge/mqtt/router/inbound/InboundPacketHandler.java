@@ -84,6 +84,7 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 			take(received, packetId, named);
 		}
 		finally {
+			this.surplus.dispatched();
 			watchForDrops(received, packetId);
 		}
 	}
@@ -118,6 +119,7 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 			this.dispatcher.storeOrRefuse(delivery, identifiers);
 		}
 		else if (delivery.qos() == 0) {
+			this.surplus.awaitRoomForQos0(delivery);
 			this.dispatcher.dispatch(delivery, null, identifiers);
 		}
 		else if (admit(delivery, packetId, null)) {
@@ -168,6 +170,7 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 			takePoison(message);
 		}
 		finally {
+			this.surplus.dispatched();
 			watchForDrops(message.delivery(), message.packetId());
 		}
 	}

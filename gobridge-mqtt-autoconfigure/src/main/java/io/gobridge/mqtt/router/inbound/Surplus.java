@@ -15,6 +15,7 @@ import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.MemoryBudget;
+import io.gobridge.mqtt.runtime.Overdraft;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.RecoveryRequests;
@@ -36,6 +37,9 @@ import org.slf4j.LoggerFactory;
  * <p>
  * A reconnect would lose the messages of an ephemeral session, and may bring all retained
  * messages once more. For these the reader waits for room, for a limited time.
+ * <p>
+ * Among several sessions, a large message may need an {@link Overdraft}. The reader waits
+ * for that as long as other sessions repay theirs.
  */
 final class Surplus {
 
@@ -71,6 +75,8 @@ final class Surplus {
 	/** The held bytes and the credit. Changed under this monitor, like the next two. */
 	private final MemoryBudget.Share memory;
 
+	private final Overdraft.Account overdraft = Overdraft.UNACKNOWLEDGED.newAccount();
+
 	/** That of the newest connection, until the session stops. */
 	private @Nullable OfEpoch current;
 
@@ -101,12 +107,14 @@ final class Surplus {
 		this.current = null;
 		this.returning = false;
 		this.memory.set(0);
+		this.overdraft.lowerTo(0);
 	}
 
 	private void watchLoan() {
-		if (!this.returning && this.memory.hasLoan()) {
+		boolean overdrawn = this.overdraft.held() > 0;
+		if (!this.returning && (overdrawn || this.memory.hasLoan())) {
 			this.returning = true;
-			this.loop.schedule(this::returnUnused, RETURN_INTERVAL);
+			this.loop.schedule(this::returnUnused, overdrawn ? CHECK : RETURN_INTERVAL);
 		}
 	}
 
@@ -117,8 +125,12 @@ final class Surplus {
 		OfEpoch epoch = this.current;
 		if (epoch != null) {
 			epoch.creditRevoked = true;
-			this.memory.set(epoch.owed.epoch().isRetired() ? epoch.unstoredBytes()
-					: epoch.heldBytes() + epoch.owed.settledBytes());
+			// Read first, since the message moves from here to the held bytes.
+			long held = epoch.arriving;
+			held += epoch.owed.epoch().isRetired() ? epoch.unstoredBytes()
+					: epoch.heldBytes() + epoch.owed.settledBytes();
+			this.memory.set(held);
+			this.overdraft.lowerTo(held);
 			watchLoan();
 		}
 	}
@@ -136,7 +148,17 @@ final class Surplus {
 		/** Set by the session's thread. */
 		private volatile boolean creditRevoked;
 
+		/**
+		 * The weight of an admitted large message that is not among the held bytes yet.
+		 */
+		private volatile int arriving;
+
+		/** Whether a message was left to the broker for lack of an overdraft. */
+		private volatile boolean lacksOverdraft;
+
 		private boolean exceeded;
+
+		private boolean qos0Stalled;
 
 		private boolean handlersStalled;
 
@@ -152,8 +174,69 @@ final class Surplus {
 			if ((this.credit <= 0 || this.creditRevoked) && !findRoom(delivery)) {
 				return false;
 			}
-			this.credit -= InboundMemory.weight(delivery);
+			int weight = InboundMemory.weight(delivery);
+			if (Overdraft.isLarge(weight) && Surplus.this.settings.memory().isShared()) {
+				return admitsLarge(weight);
+			}
+			this.credit -= weight;
 			return true;
+		}
+
+		private boolean admitsLarge(int weight) {
+			this.credit = 0;
+			long start = Surplus.this.clock.nanoTime();
+			while (!charge(weight)) {
+				if (this.owed.isEnding() || Overdraft.UNACKNOWLEDGED.isStalled(MAX_WAIT)) {
+					this.lacksOverdraft = true;
+					leaveRest();
+					return false;
+				}
+				pause(start);
+			}
+			return true;
+		}
+
+		/**
+		 * Charges a large message at once, so that other sessions do not count on the
+		 * same room.
+		 */
+		private boolean charge(int weight) {
+			synchronized (Surplus.this) {
+				if (Surplus.this.current != this) {
+					return true;
+				}
+				long held = heldBytes();
+				Surplus.this.overdraft.lowerTo(held);
+				if (!Overdraft.fits(weight, Surplus.this.memory.limit()) && !Surplus.this.overdraft.tryTake(weight)) {
+					return false;
+				}
+				this.arriving = weight;
+				Surplus.this.memory.set(held + weight);
+				watchLoan();
+				return true;
+			}
+		}
+
+		/** The message that was admitted last now counts among the held bytes. */
+		@RunsOn(RunsOn.Kind.WIRE)
+		void dispatched() {
+			if (this.arriving != 0) {
+				this.arriving = 0;
+			}
+		}
+
+		/**
+		 * Waits until inboxes have stored enough QoS 0 messages to make room for a large
+		 * one. A few of those fill the budget, so an ordinary burst would lose some.
+		 */
+		@RunsOn(RunsOn.Kind.WIRE)
+		void awaitRoomForQos0(MqttDelivery delivery) {
+			InboxRouting inbox = Overdraft.isLarge(delivery.payload().length) ? Surplus.this.inbox.get() : null;
+			if (inbox != null) {
+				int weight = InboundMemory.weight(delivery);
+				BooleanSupplier room = () -> Surplus.this.settings.memory().hasRoomForQos0(weight) || inbox.isBlocked();
+				this.qos0Stalled = !(this.qos0Stalled ? room.getAsBoolean() : await(room));
+			}
 		}
 
 		private boolean findRoom(MqttDelivery delivery) {
@@ -164,7 +247,16 @@ final class Surplus {
 			boolean mayWait = !this.handlersStalled && (!settings.durable() || delivery.retained());
 			boolean room = (mayWait ? await(this::renewCredit) : renewCredit()) || awaitInbox();
 			this.handlersStalled = !room;
-			if (!room && settings.durable()) {
+			if (!room) {
+				leaveRest();
+			}
+			return room;
+		}
+
+		/** Leaves all further messages of a durable session to the broker. */
+		private void leaveRest() {
+			RouterSettings settings = Surplus.this.settings;
+			if (settings.durable()) {
 				this.exceeded = true;
 				logger.warn(
 						"Session '{}': {} unacknowledged messages (Receive Maximum: {}) hold about {} KiB, "
@@ -174,7 +266,6 @@ final class Surplus {
 						Runbook.RECEIVE_MAXIMUM_EXCEEDED);
 				watch(Surplus.this.clock.nanoTime());
 			}
-			return room;
 		}
 
 		/**
@@ -245,10 +336,14 @@ final class Surplus {
 				if (this.owed.isEnding() || Surplus.this.clock.nanoTime() - start >= MAX_WAIT) {
 					return false;
 				}
-				Surplus.this.paused.set(true);
-				LockSupport.parkNanos(Backoff.poll(POLL, Surplus.this.clock.nanoTime() - start).toNanos());
+				pause(start);
 			}
 			return true;
+		}
+
+		private void pause(long since) {
+			Surplus.this.paused.set(true);
+			LockSupport.parkNanos(Backoff.poll(POLL, Surplus.this.clock.nanoTime() - since).toNanos());
 		}
 
 		private void watch(long since) {
@@ -262,7 +357,8 @@ final class Surplus {
 			}
 			// A message that the inbox stores during the reconnect could come twice.
 			if (unstoredBytes() > 0 || this.owed.unreleased() > Surplus.this.settings.receiveMaximum() / 2
-					|| this.owed.unsettledBytes() > Surplus.this.memory.limit() / 2) {
+					|| this.owed.unsettledBytes() > Surplus.this.memory.limit() / 2
+					|| (this.lacksOverdraft && !Overdraft.UNACKNOWLEDGED.hasRoom())) {
 				watch(since);
 				return;
 			}

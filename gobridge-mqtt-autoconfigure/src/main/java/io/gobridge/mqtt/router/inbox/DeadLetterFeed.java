@@ -235,7 +235,8 @@ final class DeadLetterFeed {
 	 */
 	@RunsOn(RunsOn.Kind.SESSION)
 	boolean isIdle() {
-		boolean drained = this.reader.isHeld() || (!this.reader.isExpecting() && this.reader.isExhausted());
+		boolean drained = this.reader.isHeld() || this.reader.isStarved()
+				|| (!this.reader.isExpecting() && this.reader.isExhausted());
 		return this.writer.isFailing() || (this.writing == 0 && (drained || !mayWrite() || !this.refused.isEmpty()));
 	}
 

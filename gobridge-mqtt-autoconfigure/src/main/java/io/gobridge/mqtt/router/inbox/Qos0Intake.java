@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
  * Stores QoS 0 messages in the inbox, and reports the messages that have to be dropped.
  * The Receive Maximum does not limit QoS 0 messages, so they count against the heap
  * budget for QoS 0 until they are on disk. This class never blocks the connection's
- * reader, since a broker drops QoS 0 messages for a client that reads slowly.
+ * reader, since a broker drops QoS 0 messages for a client that reads slowly. Only a
+ * large message waits for room, before it gets here.
  */
 final class Qos0Intake {
 

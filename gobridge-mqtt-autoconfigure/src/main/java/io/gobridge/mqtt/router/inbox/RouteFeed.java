@@ -184,6 +184,7 @@ final class RouteFeed {
 		this.lock.lock();
 		try {
 			boolean paused = isPaused();
+			this.reader.setPaused(paused);
 			if (!this.held.isEmpty() && !this.stopping) {
 				offerRecalled(paused);
 			}

@@ -6,12 +6,12 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
+import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.runtime.ElasticPool;
+import io.gobridge.mqtt.runtime.Overdraft;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import io.gobridge.mqtt.RunsOn;
-import io.gobridge.mqtt.runtime.ElasticPool;
 
 /**
  * A thread that runs the work of a {@link Lane}. A task may continue in further steps,
@@ -232,8 +232,17 @@ public final class Worker {
 	}
 
 	private void takeSteps() {
+		try (Overdraft.Scope converted = Overdraft.CONVERSIONS.open()) {
+			takeSteps(converted);
+		}
+	}
+
+	private void takeSteps(Overdraft.Scope converted) {
 		while (!this.relieved && this.suspension == null) {
 			Runnable step = this.steps.poll();
+			if (step == null) {
+				converted.repay();
+			}
 			LaneTask task = (step == null && this.takesTasks && keepsTurn()) ? this.lane.nextTask() : null;
 			try {
 				if (step != null) {

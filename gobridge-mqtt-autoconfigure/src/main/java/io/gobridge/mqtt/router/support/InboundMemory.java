@@ -9,6 +9,7 @@ import io.gobridge.mqtt.inbox.queue.FailoverMemory;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.runtime.HeapSize;
 import io.gobridge.mqtt.runtime.MemoryBudget;
+import io.gobridge.mqtt.runtime.Overdraft;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,6 +118,11 @@ public final class InboundMemory {
 		return this.application.maxProvided > 0;
 	}
 
+	/** Whether there are other sessions, or a provider may add some. */
+	public boolean isShared() {
+		return isCommon() || configuredSessions() > 1;
+	}
+
 	/** The number of configured sessions, or 1 if there is none. */
 	public int configuredSessions() {
 		return Math.max(1, this.application.configured);
@@ -200,6 +206,12 @@ public final class InboundMemory {
 		return this.application.replyBytes.get() < BUFFER_LIMIT;
 	}
 
+	/** Whether any queue would accept a QoS 0 message of this weight now. */
+	public boolean hasRoomForQos0(int weight) {
+		long free = this.application.freeForQos0.get();
+		return free == QOS0_LIMIT || QOS0_LIMIT - free + weight <= free;
+	}
+
 	public synchronized void chargeReplies(long bytes) {
 		if (!this.left) {
 			this.replyBytes += bytes;
@@ -261,7 +273,8 @@ public final class InboundMemory {
 	/**
 	 * The heap that one queue takes from the QoS 0 budget. A queue may grow only until it
 	 * is as large as the free part of the budget, so a slow queue cannot starve the other
-	 * queues. An empty queue always accepts a message.
+	 * queues. An empty queue always accepts a small message. It accepts a large one if
+	 * that fits into the budget, or the budget is unused.
 	 */
 	public final class Account {
 
@@ -287,7 +300,8 @@ public final class InboundMemory {
 				return 0;
 			}
 			long held = this.used.get();
-			if (held > 0 && held + bytes > allowance()) {
+			long free = allowance();
+			if (held + bytes > free && (held > 0 || (Overdraft.isLarge(bytes) && free < QOS0_LIMIT))) {
 				return REFUSED;
 			}
 			this.uncharged[PADDED] = 0;

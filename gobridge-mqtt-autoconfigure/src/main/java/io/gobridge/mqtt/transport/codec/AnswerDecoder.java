@@ -69,8 +69,13 @@ public final class AnswerDecoder {
 	}
 
 	private @Nullable String reasonString(byte[] buffer, int start, int end) throws MalformedPacketException {
-		this.cursor.openLast(buffer, start, end, ALLOWED);
-		return this.cursor.reasonString();
+		try {
+			this.cursor.openLast(buffer, start, end, ALLOWED);
+			return this.cursor.reasonString();
+		}
+		finally {
+			this.cursor.close();
+		}
 	}
 
 	/**

@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.transport.codec;
 
 import io.gobridge.mqtt.session.ConnectRequest;
+import io.gobridge.mqtt.session.PoisonMessage;
 import io.gobridge.mqtt.session.ProtocolVersion;
 import io.gobridge.mqtt.session.ReasonCodes;
 import io.gobridge.mqtt.session.SessionSettings;
@@ -109,7 +110,8 @@ public final class PacketFrames {
 	 * @return the number of bytes from its first one
 	 */
 	public int kept(int size) {
-		return Math.min(size, this.maximumPacketSize);
+		return (size <= this.maximumPacketSize) ? size
+				: Math.min(this.maximumPacketSize, keptMaximum(PoisonMessage.keptOfOversized(this.maximumPacketSize)));
 	}
 
 	/**

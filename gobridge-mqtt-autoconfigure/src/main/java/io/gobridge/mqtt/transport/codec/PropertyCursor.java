@@ -77,7 +77,9 @@ public final class PropertyCursor {
 
 	private static final long NOT_ZERO = setOf(RECEIVE_MAXIMUM, MAXIMUM_PACKET_SIZE, SUBSCRIPTION_IDENTIFIER);
 
-	private byte[] buffer = {};
+	private static final byte[] NO_BUFFER = {};
+
+	private byte[] buffer = NO_BUFFER;
 
 	private int position;
 
@@ -167,6 +169,11 @@ public final class PropertyCursor {
 	void openAll(byte[] buffer, long allowed) {
 		this.buffer = buffer;
 		restart(0, buffer.length, allowed);
+	}
+
+	/** Lets go of the buffer, which may have grown for a large packet. */
+	void close() {
+		this.buffer = NO_BUFFER;
 	}
 
 	/**

@@ -78,6 +78,9 @@ public final class PublishDecoder {
 			this.breaches.note(ex);
 			this.listener.poison(this.salvage.malformed(ex, header, buffer, start, end, receivedAt));
 		}
+		finally {
+			this.cursor.close();
+		}
 	}
 
 	/**

@@ -124,8 +124,10 @@ final class PublishSalvage {
 			int payloadStart = (this.framed && PublishSalvage.this.extended) ? properties(position, dropped) : position;
 			int size = this.end - payloadStart;
 			boolean withinProperties = size < 0;
-			byte[] payload = withinProperties ? ReceivedPublish.NO_BYTES : Arrays.copyOfRange(this.buffer, payloadStart,
-					payloadStart + Math.min(size, PublishSalvage.this.maxPayloadSize));
+			int limit = PublishSalvage.this.maxPayloadSize;
+			int kept = (size > limit || dropped > 0) ? Math.min(size, PoisonMessage.keptOfOversized(limit)) : size;
+			byte[] payload = withinProperties ? ReceivedPublish.NO_BYTES
+					: Arrays.copyOfRange(this.buffer, payloadStart, payloadStart + kept);
 			// A database may refuse U+0000.
 			String topic = new String(this.buffer, this.topicStart, this.topicEnd - this.topicStart,
 					StandardCharsets.UTF_8)

@@ -59,6 +59,7 @@ class BadRequestTests {
 			stack.runnerWithManagementPort(this.folder)
 				.withPropertyValues("gobridge.mqtt.auto-startup=true", "gobridge.mqtt.url=" + broker.url(),
 						"gobridge.mqtt.inbox.enabled=true",
+						"gobridge.mqtt.session.max-payload-size=" + MAX_PAYLOAD_SIZE,
 						"management.endpoints.web.exposure.include=*,mqtt,mqttdeadletters",
 						"management.endpoints.web.path-mapping.mqtt=broker",
 						"management.endpoints.web.path-mapping.mqttdeadletters=letters",

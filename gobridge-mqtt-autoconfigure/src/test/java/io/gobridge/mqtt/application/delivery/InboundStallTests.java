@@ -52,11 +52,11 @@ class InboundStallTests {
 	@Test
 	void oversizedPayloadBecomesCutDeadLetter() {
 		try (TestEngine app = version().build().active()) {
-			this.client.publish("in/1", 1, new byte[400 << 10]);
-			this.client.publish("in/2", 1, new byte[5 << 20]);
+			this.client.publish("in/1", 1, new byte[(16 << 20) + 1]);
+			this.client.publish("in/2", 1, new byte[20 << 20]);
 			awaitSettled(app);
 			assertThat(this.letters.list(null, 10)).extracting(DeadLetterMetadata::payloadSize)
-				.containsExactlyInAnyOrder(400 << 10, 5 << 20);
+				.containsExactlyInAnyOrder((16 << 20) + 1, 20 << 20);
 			assertThat(firstLetter().delivery().payload()).hasSize(256 << 10);
 			assertThat(app.session().statistics().reconnects()).isZero();
 		}
@@ -75,14 +75,14 @@ class InboundStallTests {
 			awaitSettled(app);
 			assertThat(this.letters.count()).isOne();
 			assertThat(firstLetter().metadata().payloadSize()).isEqualTo(10);
-			assertThat(firstLetter().delivery().payload()).isEmpty();
+			assertThat(firstLetter().delivery().payload()).hasSize(10);
 			assertThat(firstLetter().delivery().userProperties().size()).isEqualTo(2);
 		}
 	}
 
 	@Test
 	void windowOfOversizedPayloadsDoesNotBlockLaterMessages() {
-		try (TestEngine app = version().build().active()) {
+		try (TestEngine app = version().session((settings) -> settings.maxPayloadSize(256 << 10)).build().active()) {
 			for (int i = 0; i < 192; i++) {
 				this.client.publish("in/large", 1, new byte[400 << 10]);
 			}

@@ -62,7 +62,7 @@ class UnreadableMessageTests {
 
 	@Test
 	void oversizedMessageIsSettledOnTheSameConnection() {
-		byte[] large = Packets.publish("t").qos(1, 6).payload(new byte[1 << 20]).build();
+		byte[] large = Packets.publish("t").qos(1, 6).payload(new byte[17 << 20]).build();
 		try (ScriptedBroker broker = ScriptedBroker.run()
 			.respondWith(Responder.connack(Packets.connack().sessionPresent().build()).or(Responder.standard()));
 				TestEngine engine = TestEngine.start(broker.url(), "oversized", route())) {

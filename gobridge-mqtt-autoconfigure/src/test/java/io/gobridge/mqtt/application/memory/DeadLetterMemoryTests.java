@@ -40,14 +40,12 @@ import static org.awaitility.Awaitility.await;
 @EnabledIfMosquitto
 class DeadLetterMemoryTests {
 
-	private static final int LIMIT = 2560 << 10;
-
 	@TempDir
 	Path store;
 
 	@Test
 	void oversizedMessagesBecomeTruncatedDeadLettersOnOneConnection() {
-		assertThat(burst(40, 3840 << 10)).containsExactly("40 OVER_LIMIT with " + LIMIT + " bytes", "1 connection");
+		assertThat(burst(40, 3840 << 10)).containsExactly("40 OVER_LIMIT with 262144 bytes", "1 connection");
 	}
 
 	/**

@@ -200,6 +200,7 @@ final class InboundFlood implements AutoCloseable {
 
 	private void deadLetters(MqttRouteDefinitionBuilder route) {
 		storeAfter(this.gate);
+		this.version.session((settings) -> settings.maxPayloadSize(256 << 10));
 		start(route);
 		byte[] oversized = new byte[257 << 10];
 		send(1, 300, (i) -> large(i).payload(oversized));

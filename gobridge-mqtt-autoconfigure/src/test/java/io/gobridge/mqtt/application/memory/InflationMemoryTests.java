@@ -58,7 +58,7 @@ class InflationMemoryTests {
 			}
 			assertThat(child.ask("letters")).isEqualTo("CONVERSION_FAILED of " + bomb.length
 					+ " bytes: The payload inflates to "
-					+ "more than 1048576 bytes. If it is meant to, raise gobridge.mqtt.routes[single].max-inflated-size");
+					+ "more than 4194304 bytes. If it is meant to, raise gobridge.mqtt.routes[single].max-inflated-size");
 			assertThat(child.line()).isEqualTo("done");
 		}
 	}

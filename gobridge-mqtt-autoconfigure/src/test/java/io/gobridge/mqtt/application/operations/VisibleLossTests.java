@@ -192,7 +192,7 @@ class VisibleLossTests {
 		try (TestClient client = TestClient.connect(this.broker.port())) {
 			client.publishRetained("readings/all", 1, large);
 		}
-		try (OperatedApplication application = start()) {
+		try (OperatedApplication application = start("gobridge.mqtt.session.max-payload-size=256KB")) {
 			await().until(() -> log.getAll().contains("cannot be given to a handler"));
 			assertThat(log).contains("retain-handling=send");
 			assertThat(application.loss("POISON").path("count").asInt()).isOne();

@@ -107,7 +107,7 @@ class ConfigurationMetadataTests {
 		table.put("session.connect-timeout", "30s");
 		table.put("session.fail-fast", "false");
 		table.put("session.receive-maximum", "192");
-		table.put("session.max-payload-size", "256KB");
+		table.put("session.max-payload-size", NONE);
 		table.put("session.ack-order", "received");
 		table.put("session.no-local", "false");
 		table.put("session.on-loss", "continue");

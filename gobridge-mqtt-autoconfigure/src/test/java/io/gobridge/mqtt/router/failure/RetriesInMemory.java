@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
 
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.RetryStore;
@@ -30,7 +31,7 @@ public final class RetriesInMemory implements RetryStore {
 	}
 
 	@Override
-	public CompletableFuture<Taken> take(Instant now, Instant until, Instant latest, int limit) {
+	public CompletableFuture<Taken> take(Instant now, Instant until, Instant latest, int limit, LongPredicate room) {
 		if (this.failure != null) {
 			return CompletableFuture.failedFuture(this.failure);
 		}

@@ -115,7 +115,7 @@ class StoredRetryPollingTests extends RouterFixture {
 		Mockito.doAnswer(
 				(take) -> answered.thenCombine((CompletableFuture<?>) take.callRealMethod(), (none, taken) -> taken))
 			.when(this.store)
-			.take(any(), any(), any(), anyInt());
+			.take(any(), any(), any(), anyInt(), any());
 		poll();
 		assertStopWaitsFor(() -> answered.complete(null));
 		assertThat(this.handled).isEmpty();

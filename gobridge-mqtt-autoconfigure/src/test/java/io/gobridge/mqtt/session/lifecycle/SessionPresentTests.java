@@ -148,6 +148,7 @@ class SessionPresentTests {
 	/** What is larger most brokers drop without a word. */
 	@Test
 	void theLargestMessageThatComesIsShownAtTheStart(CapturedOutput output) {
+		this.fixture = new SessionFixture((settings) -> settings.maxPayloadSize(256 << 10));
 		this.fixture.connected();
 		assertThat(output).contains("Payloads may have up to 256 KiB (gobridge.mqtt.session.max-payload-size)");
 	}
