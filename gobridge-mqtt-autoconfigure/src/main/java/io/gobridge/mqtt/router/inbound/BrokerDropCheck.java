@@ -40,8 +40,8 @@ import org.slf4j.LoggerFactory;
  * message.</li>
  * <li>Drops on a connection that has reached the memory bound, or on which a route has
  * asked for a redelivery.</li>
- * <li>Some or all of a gap of more than 60,000 messages, or of more than 32,767 if no
- * preset is used.</li>
+ * <li>The whole laps of 65,535 identifiers within a single gap, and so all of a gap that
+ * has just that size.</li>
  * <li>Any drop over MQTT 3.1.1, or if a customizer sets a Maximum Packet Size.</li>
  * </ul>
  */
@@ -86,6 +86,7 @@ final class BrokerDropCheck {
 		this.counts = counts;
 		this.log = new LogLimit(context.clock(), context.loop()::scheduleAtLatestOnClose);
 		this.skipped = skipped.of(tracker, this::report);
+		this.skipped.awaitCount(() -> this.busy.get() && canCheck());
 	}
 
 	/**

@@ -1,6 +1,9 @@
 package io.gobridge.mqtt.router.inbound;
 
+import java.util.BitSet;
+
 import io.gobridge.mqtt.session.PacketIdentifiers;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the gaps in Mosquitto's consecutive packet identifiers on one connection. Such
@@ -27,11 +30,16 @@ import io.gobridge.mqtt.session.PacketIdentifiers;
  * no gap up to the first new message. Our current window alone is not a safe bound, since
  * the earlier connection may have had a smaller window.
  * <li>Identifiers wrap, so if the first message overtook others, their lower identifiers
- * look like a long jump forward. The base is therefore discarded after a jump of more
- * than half the range of identifiers. If our window is wider than half the range, jumps
- * up to the size of the window are accepted. That is safe enough, since a connection's
- * first message overtakes others only after a whole window of messages has expired.
+ * look like a long jump forward. The base is therefore discarded after an early jump of
+ * more than half the range of identifiers. If our window is wider than half the range,
+ * jumps up to the size of the window are accepted. That is safe enough, since a
+ * connection's first message overtakes others only after a whole window of messages has
+ * expired.
  * </ul>
+ * <p>
+ * A long overflow carries the identifiers around their whole range before any check can
+ * end. A late message then cannot be told from a new one, so {@link IdentifierLaps}
+ * counts until the broker's queue is empty.
  * <p>
  * These rules can fail:
  * <ul>
@@ -77,6 +85,18 @@ final class IdentifierGaps {
 	 */
 	private int missing;
 
+	/** The distances from the base that have arrived. Empty while nothing is missing. */
+	private BitSet seen = new BitSet();
+
+	/** Set in the state {@link State#LAPPING}. */
+	private @Nullable IdentifierLaps laps;
+
+	/**
+	 * How many more messages must arrive to show that the first one overtook no others.
+	 * The first acknowledgement would have brought those.
+	 */
+	private int untilProven;
+
 	/**
 	 * Whether a check is under way and still valid. It becomes invalid if one of the
 	 * missing messages arrives, or if the base changes.
@@ -95,6 +115,7 @@ final class IdentifierGaps {
 	 */
 	IdentifierGaps(int window) {
 		this.window = window;
+		this.untilProven = Math.min(window + 1, SkippedMessages.PACKET_QUEUE);
 		this.horizon = Math.max(PacketIdentifiers.LAST / 2, window);
 	}
 
@@ -111,13 +132,15 @@ final class IdentifierGaps {
 		else if (duplicate) {
 			repeated(packetId);
 		}
-		else if (this.state == State.COUNTING) {
-			count(Math.floorMod(packetId - this.base, PacketIdentifiers.LAST));
+		else if (this.state == State.COUNTING || this.state == State.LAPPING) {
+			count(Math.floorMod(packetId - this.base - 1, PacketIdentifiers.LAST) + 1);
 		}
 		else if (this.state != State.UNSURE) {
+			this.untilProven = (this.state == State.DRAINED) ? 0 : this.untilProven;
 			this.state = State.COUNTING;
 			this.base = packetId;
 		}
+		this.untilProven = Math.max(0, this.untilProven - 1);
 		return needsCheck();
 	}
 
@@ -148,8 +171,17 @@ final class IdentifierGaps {
 	}
 
 	private void count(int distance) {
-		if (distance == 0 || distance > this.horizon) {
-			loseBase();
+		if (this.laps == null && (distance > this.horizon || this.seen.get(distance))) {
+			if (this.untilProven > 0) {
+				loseBase();
+				return;
+			}
+			this.state = State.LAPPING;
+			this.laps = new IdentifierLaps(this.seen);
+			this.checking = false;
+		}
+		if (this.laps != null) {
+			this.laps.arrived(distance);
 			return;
 		}
 		if (distance > this.reach) {
@@ -165,11 +197,18 @@ final class IdentifierGaps {
 		if (this.missing == 0) {
 			advanceBase(this.reach);
 		}
+		else {
+			this.seen.set(distance);
+		}
 	}
 
 	private void advanceBase(int distance) {
 		this.base = (this.base + distance) % PacketIdentifiers.LAST;
 		this.reach -= distance;
+		if (!this.seen.isEmpty()) {
+			this.seen = this.seen.get(distance, PacketIdentifiers.LAST + 1);
+			this.seen.clear(0);
+		}
 		this.checking = false;
 	}
 
@@ -177,11 +216,13 @@ final class IdentifierGaps {
 		this.state = State.UNSURE;
 		this.reach = 0;
 		this.missing = 0;
+		this.seen.clear();
+		this.laps = null;
 		this.checking = false;
 	}
 
 	synchronized boolean needsCheck() {
-		return this.state == State.UNSURE || this.missing > 0;
+		return this.state == State.UNSURE || this.state == State.LAPPING || this.missing > 0;
 	}
 
 	/** Begins a check of the gaps found so far. */
@@ -203,14 +244,17 @@ final class IdentifierGaps {
 			return 0;
 		}
 		this.checking = false;
-		if (this.state == State.UNSURE) {
+		if (this.state == State.UNSURE || this.state == State.LAPPING) {
 			// If few messages have arrived during the check, the broker's queue is empty.
 			// Queued messages would have refilled the whole window, except for the few
 			// places whose acknowledgements were just being written.
-			if (2 * this.arrivalsInCheck < this.window) {
-				this.state = State.DRAINED;
+			if (2 * this.arrivalsInCheck >= this.window) {
+				return 0;
 			}
-			return 0;
+			int dropped = (this.laps != null) ? this.laps.missing() : 0;
+			loseBase();
+			this.state = State.DRAINED;
+			return dropped;
 		}
 		this.missing -= this.checkedMissing;
 		advanceBase(this.checkedReach);
@@ -235,7 +279,10 @@ final class IdentifierGaps {
 		DRAINED,
 
 		/** The base is known, and gaps are counted from it. */
-		COUNTING
+		COUNTING,
+
+		/** The base is known, but not how often the identifiers have wrapped since. */
+		LAPPING
 
 	}
 

@@ -37,6 +37,12 @@ final class SkippedMessages {
 	 */
 	static final Duration CALM = Duration.ofSeconds(1);
 
+	/**
+	 * For how many times {@link #CALM} a reconnect waits for the count of the gaps, which
+	 * the next connection cannot finish. Heavy traffic can keep a count from ending.
+	 */
+	static final int COUNT_PATIENCE = 60;
+
 	private static final Logger logger = LoggerFactory.getLogger(SkippedMessages.class);
 
 	private final RouterContext context;
@@ -117,12 +123,28 @@ final class SkippedMessages {
 
 		private boolean gapsChanged;
 
+		/** The new messages with a skipped identifier since the last check. */
+		private int lateMessages;
+
 		private boolean watching;
+
+		/** Whether a count of this connection's gaps is under way. */
+		private BooleanSupplier counting = () -> false;
+
+		/** For how many more checks a reconnect waits for that count. */
+		private int patience = COUNT_PATIENCE;
 
 		private OfEpoch(AcknowledgmentTracker tracker, IntConsumer drops, boolean fetching) {
 			this.tracker = tracker;
 			this.drops = drops;
 			this.fruitless = fetching;
+		}
+
+		/** Makes a reconnect wait while a count is under way. */
+		void awaitCount(BooleanSupplier counting) {
+			synchronized (SkippedMessages.this) {
+				this.counting = counting;
+			}
 		}
 
 		/** Notes a PUBLISH, whose packet identifier is 0 at QoS 0. */
@@ -167,11 +189,14 @@ final class SkippedMessages {
 			BitSet skipped = SkippedMessages.this.skipped;
 			if (skipped.get(packetId)) {
 				skipped.clear(packetId);
-				this.gapsChanged = true;
 				if (!duplicate) {
-					// The message was not discarded, only overtaken by a newer message.
+					// The message was not discarded. It was overtaken by a newer message,
+					// or is a live one after the identifiers have wrapped. Live messages
+					// may never pause, so only a burst of them delays the reconnect.
+					this.gapsChanged |= ++this.lateMessages >= PACKET_QUEUE;
 					return;
 				}
+				this.gapsChanged = true;
 				this.fruitless = false;
 				SkippedMessages.this.doubtfulDrops = Math.max(0, SkippedMessages.this.doubtfulDrops - 1);
 			}
@@ -192,16 +217,20 @@ final class SkippedMessages {
 		void gapFound(int messages) {
 			synchronized (SkippedMessages.this) {
 				int total = SkippedMessages.this.doubtfulDrops + messages;
-				boolean certain = SkippedMessages.this.skipped.isEmpty();
-				SkippedMessages.this.doubtfulDrops = certain ? 0 : total;
-				if (certain && total > 0) {
-					SkippedMessages.this.context.loop().execute(() -> this.drops.accept(total));
+				// The broker counts a discarded message as sent, so a reconnect brings
+				// one window of them at most.
+				int doubtful = SkippedMessages.this.skipped.isEmpty() ? 0
+						: Math.min(total, this.tracker.receiveMaximum());
+				SkippedMessages.this.doubtfulDrops = doubtful;
+				if (total > doubtful) {
+					SkippedMessages.this.context.loop().execute(() -> this.drops.accept(total - doubtful));
 				}
 			}
 		}
 
 		private void checkLater() {
 			this.gapsChanged = false;
+			this.lateMessages = 0;
 			SkippedMessages.this.context.loop().schedule(this::check, CALM);
 		}
 
@@ -220,7 +249,8 @@ final class SkippedMessages {
 				}
 				// Waits while many messages are unacknowledged: a reconnect would resend
 				// them first, and fill the packet queue again.
-				if (this.gapsChanged || this.tracker.windowUsed() >= PACKET_QUEUE) {
+				if (this.gapsChanged || this.tracker.windowUsed() >= PACKET_QUEUE
+						|| (this.counting.getAsBoolean() && this.patience-- > 0)) {
 					checkLater();
 					return;
 				}

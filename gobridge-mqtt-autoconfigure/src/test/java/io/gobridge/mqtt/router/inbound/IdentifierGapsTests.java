@@ -82,6 +82,30 @@ class IdentifierGapsTests {
 		assertThat(check()).isZero();
 	}
 
+	/** Mosquitto reads its publishers in turn, so one message in many finds room. */
+	@ParameterizedTest
+	@ValueSource(ints = { 42, 50, 85, 1000 })
+	void anOverflowOfSeveralLapsIsCounted(int publishers) {
+		int kept = this.window + 1000;
+		arrive(1, kept);
+		for (int number = kept + publishers; number <= 200_000; number += publishers, kept++) {
+			arrive(number);
+		}
+
+		assertThat(check()).isBetween(50_000, 200_000 - kept);
+
+		arrive(200_001);
+		arrive(200_005);
+		assertThat(check()).as("the next gap").isEqualTo(3);
+	}
+
+	@Test
+	void aLongJumpBehindAFullQueueCounts() {
+		arrive(1, 1000);
+		arrive(63_001);
+		assertThat(check()).isEqualTo(62_000);
+	}
+
 	@Test
 	void aGapThatOpensDuringACheckWaitsForTheNext() {
 		arrive(1);

@@ -158,6 +158,49 @@ class SkippedMessagesTests extends RouterFixture {
 		assertThat(this.recoveries).isEmpty();
 	}
 
+	@Test
+	void liveMessagesThatReuseSkippedIdentifiersDoNotPutOffTheReconnect() {
+		arrive(this.fresh, 1, 1500);
+		arrive(this.fresh, 1000, 1000);
+		for (int id = 2000; id < 2003; id++) {
+			arrive(this.fresh, id, id);
+			this.loop.advance(SkippedMessages.CALM);
+		}
+		assertThat(this.recoveries).hasSize(1);
+	}
+
+	@Test
+	void aBurstOfOvertakenMessagesPutsOffTheReconnect() {
+		arrive(this.fresh, 1, 1500);
+		arrive(this.fresh, 9000, 9000);
+		for (int id = 1501; id < 5000; id += 1000) {
+			arrive(this.fresh, id, id + 999);
+			this.loop.advance(SkippedMessages.CALM);
+		}
+		assertThat(this.recoveries).isEmpty();
+	}
+
+	@Test
+	void whatExceedsTheWindowIsDroppedWithoutAReconnect() {
+		arrive(this.fresh, 1, 1500);
+		arrive(this.fresh, 3000, 3000);
+		this.watch.gapFound(WIDE + 7);
+		this.loop.runReady();
+		assertThat(this.drops).containsExactly(7);
+	}
+
+	@Test
+	void theReconnectWaitsForTheCountButNotForever() {
+		this.watch.awaitCount(() -> true);
+		skip(1500, 2000);
+		assertThat(this.recoveries).isEmpty();
+
+		for (int i = 0; i < SkippedMessages.COUNT_PATIENCE; i++) {
+			this.loop.advance(SkippedMessages.CALM);
+		}
+		assertThat(this.recoveries).hasSize(1);
+	}
+
 	private void connect(int window, boolean resumed) {
 		this.connection.limits = new AnnouncedLimits(window, null);
 		this.tracker = new AcknowledgmentTracker(this.context, this.connection.epoch(1, resumed), new Qos2Exchanges(),
