@@ -126,7 +126,6 @@ class PropertiesMapperTests {
 	@ParameterizedTest
 	@CsvSource(delimiter = '|', textBlock = """
 			inbox.max-size=100                       | inbox.max-size          | 100 bytes
-			session.mode=exclusive                   | inbox.enabled           | the next leader
 			route.outage-timeout=0                   | route.outage-timeout    | is
 			route.outage-exceptions=java.lang.String | route.outage-exceptions | not an exception
 			""")
@@ -308,11 +307,11 @@ class PropertiesMapperTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "exclusive.lock-key=a,exclusive.lock-key", "session.will.topic=a/+,session.will.topic",
-			"subscriptions[0].qos=1,subscriptions[0].filter", "subscriptions[0].filter=a#,subscriptions[0].filter",
-			"route.on-failure=default,route.on-failure", "route.concurrency=0,route.concurrency",
-			"route.retry.max-retries=-1,route.retry.max-retries", "route.retry.multiplier=0.5,route.retry.multiplier",
-			"route.retry.max-interval=0s,route.retry.max-interval", "reconcile.timeout=0s,reconcile.timeout",
+	@CsvSource({ "session.will.topic=a/+,session.will.topic", "subscriptions[0].qos=1,subscriptions[0].filter",
+			"subscriptions[0].filter=a#,subscriptions[0].filter", "route.on-failure=default,route.on-failure",
+			"route.concurrency=0,route.concurrency", "route.retry.max-retries=-1,route.retry.max-retries",
+			"route.retry.multiplier=0.5,route.retry.multiplier", "route.retry.max-interval=0s,route.retry.max-interval",
+			"reconcile.timeout=0s,reconcile.timeout",
 			"reconcile.max-filters-per-packet=0,reconcile.max-filters-per-packet",
 			"reconcile.orphan-unsubscribe-timeout=0s,reconcile.orphan-unsubscribe-timeout",
 			"reconcile.qos-recheck-interval=59s,reconcile.qos-recheck-interval",

@@ -183,9 +183,7 @@ class ConfigurationMetadataTests {
 		table.put("dead-letter.retention", NONE);
 		table.put("dead-letter.hourly-limit-per-topic", NONE);
 		table.put("jdbc.initialize-schema", "embedded");
-		table.put("exclusive.lock-key", NONE);
 		table.put("exclusive.role", "gobridge-mqtt");
-		table.put("exclusive.time-to-live", "10s");
 		table.put("publish.timeout", "30s");
 		table.put("publish.buffer-size", "1000");
 		table.put("publish.buffer-memory", NONE);
