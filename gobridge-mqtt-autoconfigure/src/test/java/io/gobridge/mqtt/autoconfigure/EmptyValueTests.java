@@ -69,7 +69,8 @@ class EmptyValueTests {
 	void namedSessionInheritsAndAnEarlierSourceIsHidden() {
 		Sources
 			.application(Sources.file("profile", "sessions.plant.preset=", "route.retry.max-retries="),
-					Sources.file("base", PLANT, "preset=resilient", "route.retry.max-retries=7"))
+					Sources.file("base", PLANT, "preset=resilient", "session.mode=ephemeral",
+							"route.retry.max-retries=7"))
 			.run((context) -> {
 				ConnectionProperties plant = context.getBean(MqttProperties.class).connection("plant");
 				assertThat(plant.getPreset()).isEqualTo(Preset.RESILIENT);

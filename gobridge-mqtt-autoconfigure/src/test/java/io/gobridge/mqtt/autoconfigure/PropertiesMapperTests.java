@@ -155,7 +155,7 @@ class PropertiesMapperTests {
 		assertThat(defaults.maxDeadLetters()).isEqualTo(10_000);
 		StoreSettings set = map("default", "orders", "store.path=/var/lib/orders", "ledger.store=jdbc",
 				"ledger.baseline=a/#,$share/g/b/+", "ledger.unknown-history=clean", "dead-letter.store=topic",
-				"dead-letter.topic=dead/{clientId}/kept", "dead-letter.max-records=7")
+				"dead-letter.topic=dead/{clientId}/kept", "dead-letter.max-records=7", "store.on-locked=fail")
 			.stores();
 		assertThat(set).isEqualTo(new StoreSettings(Path.of("/var/lib/orders").toAbsolutePath(), LedgerStorage.JDBC,
 				List.of(TopicFilter.of("a/#"), TopicFilter.of("$share/g/b/+")), UnknownHistory.CLEAN,

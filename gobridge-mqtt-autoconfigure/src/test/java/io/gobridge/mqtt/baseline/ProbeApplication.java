@@ -72,8 +72,9 @@ record ProbeApplication(ApplicationContext context, ScriptedBroker broker, Scrip
 						// by default.
 						"management.metrics.observations.include-active-long-task-timer=true",
 						"management.endpoint.health.show-details=always", "gobridge.mqtt.url=" + broker.url(),
-						"gobridge.mqtt.store.path=" + store, "gobridge.mqtt.route.retry.max-retries=0",
-						"gobridge.mqtt.reconnect.initial-delay=50ms", "gobridge.mqtt.router.unmatched-grace=300ms",
+						"gobridge.mqtt.preset=none", "gobridge.mqtt.store.path=" + store,
+						"gobridge.mqtt.route.retry.max-retries=0", "gobridge.mqtt.reconnect.initial-delay=50ms",
+						"gobridge.mqtt.router.unmatched-grace=300ms",
 						"gobridge.mqtt.sessions.exclusive.url=" + refusing.url(),
 						"gobridge.mqtt.sessions.exclusive.client-id=exclusive",
 						"gobridge.mqtt.sessions.exclusive.ledger.store=jdbc",

@@ -14,6 +14,9 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.autoconfigure.properties.ConnectionProperties;
+import io.gobridge.mqtt.autoconfigure.properties.Preset;
+import io.gobridge.mqtt.autoconfigure.properties.PresetKeys;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -34,6 +37,8 @@ class PropertiesPageTests {
 
 	private static final Map<String, String> REPLICATED = preset("preset-replicated.txt");
 
+	private static final Map<String, Object> NONE = nonePreset();
+
 	private static final String HEAD = """
 			# Properties
 
@@ -52,7 +57,7 @@ class PropertiesPageTests {
 			on a route. `retired` is a list whose properties are in [end a session](../changes.md#retire-a-session). [Stores](../inbox.md#the-store-directory) and [dead letters](../dead-letters.md) explain `store`, `ledger`,
 			`dead-letter` and `jdbc`, and [MQTT 3.1.1](../mqtt-3.1.1.md) what `session.protocol` changes.
 
-			If a preset has its own default for a property, the table gives it after the plain default.
+			The table gives the default, and then that of another [preset](../production.md#which-preset) if it differs.
 
 			| property | type | default | meaning |
 			|---|---|---|---|
@@ -128,8 +133,9 @@ class PropertiesPageTests {
 		String resilient = RESILIENT.get(key);
 		String replicated = REPLICATED.get(key);
 		if (resilient != null) {
+			assertThat(defaults).as("the default of %s", key).containsExactly("`" + resilient + "`");
 			assertThat(replicated).as("%s with preset=replicated", key).isEqualTo(resilient);
-			defaults.add("`" + resilient + "` with either preset");
+			defaults.add("`" + NONE.get(key) + "` with `none`");
 		}
 		else if (replicated != null) {
 			defaults.add("`" + replicated + "` with `replicated`");
@@ -152,6 +158,16 @@ class PropertiesPageTests {
 		Map<String, String> values = new HashMap<>(preset("preset.txt"));
 		values.put("session.receive-maximum", String.valueOf(ReflectionTestUtils.getField(mapper, "WIDE_WINDOW")));
 		return values;
+	}
+
+	private static Map<String, Object> nonePreset() {
+		ConnectionProperties session = new ConnectionProperties();
+		session.setPreset(Preset.NONE);
+		PresetKeys keys = PresetKeys.of(session);
+		return Map.of("inbox.enabled", keys.inbox(), "inbox.min-qos", keys.minQos(), "route.isolate-failures",
+				keys.isolateFailures(), "route.http-outages", keys.httpOutages(), "shutdown.keep-receiving",
+				keys.keepReceiving(), "store.on-locked", keys.onLocked().name().toLowerCase(Locale.ROOT),
+				"session.receive-maximum", session.getSession().getReceiveMaximum());
 	}
 
 	private static String type(String type) {

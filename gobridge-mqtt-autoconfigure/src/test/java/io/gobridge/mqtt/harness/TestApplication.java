@@ -23,6 +23,7 @@ import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.env.MapPropertySource;
 
 /**
  * Describes an application under test, and starts it in this JVM or as a child process.
@@ -51,12 +52,15 @@ public final class TestApplication {
 	/**
 	 * Returns Spring Boot's runner with the starter and further auto-configurations. It
 	 * starts faster and can assert a failed start, but publishes none of Boot's events.
+	 * Unless the test names a preset, it has {@code none}.
 	 */
 	public static ApplicationContextRunner runner(Class<?>... autoConfigurations) {
 		return new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
 			.withConfiguration(AutoConfigurations.of(autoConfigurations))
-			.withPropertyValues("gobridge.mqtt.preset=none");
+			.withInitializer((context) -> context.addBeanFactoryPostProcessor((beans) -> context.getEnvironment()
+				.getPropertySources()
+				.addLast(new MapPropertySource("withoutInbox", Map.of("gobridge.mqtt.preset", "none")))));
 	}
 
 	public TestApplication sources(Class<?>... sources) {

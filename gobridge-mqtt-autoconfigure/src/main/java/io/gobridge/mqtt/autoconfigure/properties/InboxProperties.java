@@ -13,7 +13,7 @@ public final class InboxProperties {
 	 * Whether to write QoS 1 and QoS 2 messages to disk, under store.path, and
 	 * acknowledge them before they are handled. Needs a disk that outlives the process.
 	 */
-	private boolean enabled;
+	private boolean enabled = true;
 
 	private boolean enabledIsSet;
 

@@ -72,9 +72,9 @@ public final class SessionProperties {
 	private boolean failFast;
 
 	/**
-	 * Maximum number of unacknowledged QoS 1 and 2 messages that the broker may send. If
-	 * not set, a durable session with an inbox asks for 60000, so that a burst does not
-	 * overflow the broker's queue.
+	 * Maximum number of unacknowledged QoS 1 and 2 messages that the broker may send. The
+	 * wide default keeps a burst from overflowing the broker's queue. It is 192 for a
+	 * session that is ephemeral or has no inbox.
 	 */
 	private int receiveMaximum = 192;
 

@@ -106,7 +106,7 @@ class ConfigurationMetadataTests {
 		table.put("session.keep-alive", "30s");
 		table.put("session.connect-timeout", "30s");
 		table.put("session.fail-fast", "false");
-		table.put("session.receive-maximum", "192");
+		table.put("session.receive-maximum", "60000");
 		table.put("session.max-payload-size", NONE);
 		table.put("session.ack-order", "received");
 		table.put("session.no-local", "false");
@@ -151,8 +151,8 @@ class ConfigurationMetadataTests {
 		table.put("route.outage-timeout", "1h");
 		table.put("route.deduplication-retention", "7d");
 		table.put("route.deduplication-keys", "digest");
-		table.put("inbox.enabled", "false");
-		table.put("inbox.min-qos", "1");
+		table.put("inbox.enabled", "true");
+		table.put("inbox.min-qos", "0");
 		table.put("inbox.store", "embedded");
 		table.put("inbox.route-window", NONE);
 		table.put("inbox.failover-buffer", NONE);
@@ -161,11 +161,11 @@ class ConfigurationMetadataTests {
 		table.put("jdbc.url", NONE);
 		table.put("jdbc.username", NONE);
 		table.put("jdbc.password", NONE);
-		table.put("preset", "none");
-		table.put("route.http-outages", "false");
-		table.put("route.isolate-failures", "false");
-		table.put("shutdown.keep-receiving", "false");
-		table.put("store.on-locked", "fail");
+		table.put("preset", "resilient");
+		table.put("route.http-outages", "true");
+		table.put("route.isolate-failures", "true");
+		table.put("shutdown.keep-receiving", "true");
+		table.put("store.on-locked", "wait");
 		table.put("inbox.max-size", "1GB");
 		table.put("route.max-redeliveries", "3");
 		table.put("route.stuck-after", "1m");
