@@ -129,7 +129,8 @@ public final class ReturnValues {
 	 */
 	public static CompletableFuture<?> thenCompose(CompletionStage<?> stage,
 			Function<@Nullable Object, CompletableFuture<Void>> next) {
-		CompletableFuture<@Nullable Void> end = new CompletableFuture<>();
+		// Of the handler's own kind of future, as a dependent stage would be.
+		CompletableFuture<@Nullable Void> end = stage.toCompletableFuture().newIncompleteFuture();
 		// Most work yields nothing, and is spared the further stages.
 		stage.handle((value, failure) -> (value == null && failure == null) ? end.complete(null)
 				: resolve(stage).thenCompose(next).whenComplete((none, thrown) -> Futures.complete(end, none, thrown)));
