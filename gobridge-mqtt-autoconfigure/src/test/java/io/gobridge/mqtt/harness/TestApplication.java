@@ -23,7 +23,6 @@ import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.support.GenericApplicationContext;
-import org.springframework.core.env.MapPropertySource;
 
 /**
  * Describes an application under test, and starts it in this JVM or as a child process.
@@ -55,12 +54,14 @@ public final class TestApplication {
 	 * Unless the test names a preset, it has {@code none}.
 	 */
 	public static ApplicationContextRunner runner(Class<?>... autoConfigurations) {
+		return runnerWithDefaults(autoConfigurations).withPropertyValues("gobridge.mqtt.preset=none");
+	}
+
+	/** The same with the default preset. */
+	public static ApplicationContextRunner runnerWithDefaults(Class<?>... autoConfigurations) {
 		return new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
-			.withConfiguration(AutoConfigurations.of(autoConfigurations))
-			.withInitializer((context) -> context.addBeanFactoryPostProcessor((beans) -> context.getEnvironment()
-				.getPropertySources()
-				.addLast(new MapPropertySource("withoutInbox", Map.of("gobridge.mqtt.preset", "none")))));
+			.withConfiguration(AutoConfigurations.of(autoConfigurations));
 	}
 
 	public TestApplication sources(Class<?>... sources) {
