@@ -184,6 +184,8 @@ class LockConflictTests {
 	@EnumSource(names = { "POSTGRESQL", "MARIADB" })
 	void aConflictThatTheHandlerKeepsCatchingMakesNoDeadLetter(DatabaseKind kind) {
 		start(kind, false);
+		// MySQL locks the row that is read, so the handler would wait for itself.
+		assumeTrue(kind == DatabaseKind.POSTGRESQL || isMariaDb());
 		this.application.script = (id, acknowledgment) -> {
 			if (this.application.transactions().size() <= 4) {
 				catchConflict(false);
