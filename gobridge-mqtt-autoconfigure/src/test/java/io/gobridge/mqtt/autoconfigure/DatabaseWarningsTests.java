@@ -62,8 +62,8 @@ class DatabaseWarningsTests {
 	}
 
 	@Test
-	void withoutAPresetAMissingSocketTimeoutIsNotWarnedOf(CapturedOutput output) {
-		start("client-id=meters", () -> hikari(POSTGRESQL));
+	void withThePresetNoneAMissingSocketTimeoutIsNotWarnedOf(CapturedOutput output) {
+		start("preset=none", () -> hikari(POSTGRESQL));
 
 		assertThat(output).doesNotContain(NO_TIMEOUT);
 	}

@@ -40,8 +40,7 @@ class ExclusiveConfigurationTests {
 
 	private final ApplicationContextRunner withoutDatabase = TestApplication.runner(MqttJdbcAutoConfiguration.class)
 		// Nobody listens there, and who leads is not for the broker to say.
-		.withPropertyValues("spring.application.name=plant", "gobridge.mqtt.preset=",
-				"gobridge.mqtt.url=mqtt://127.0.0.1:" + Ports.free());
+		.withPropertyValues("spring.application.name=plant", "gobridge.mqtt.url=mqtt://127.0.0.1:" + Ports.free());
 
 	private final ApplicationContextRunner persistent = this.withoutDatabase.withBean(DataSource.class,
 			DatabaseKind.H2::create);

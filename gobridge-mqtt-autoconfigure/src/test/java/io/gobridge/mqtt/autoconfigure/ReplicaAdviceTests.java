@@ -70,7 +70,7 @@ class ReplicaAdviceTests {
 
 	@Test
 	void aRandomIdentifierOfADurableSessionWithoutAnInboxIsWarnedOf(CapturedOutput output) {
-		application("client-id=${random.uuid}").run((context) -> assertThat(context).hasNotFailed());
+		application("preset=none client-id=${random.uuid}").run((context) -> assertThat(context).hasNotFailed());
 		assertThat(output).containsOnlyOnce("is random").contains("Set a fixed gobridge.mqtt.client-id");
 	}
 

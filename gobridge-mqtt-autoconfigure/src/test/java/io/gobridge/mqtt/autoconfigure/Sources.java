@@ -32,7 +32,7 @@ final class Sources {
 	 * connect, since only its configuration is of interest.
 	 */
 	static ApplicationContextRunner application(PropertySource<?>... sources) {
-		return TestApplication.runnerWithDefaults()
+		return TestApplication.runner()
 			.withPropertyValues("spring.application.name=app", "gobridge.mqtt.auto-startup=false")
 			.withInitializer((context) -> {
 				MutablePropertySources all = context.getEnvironment().getPropertySources();

@@ -167,7 +167,8 @@ public final class World implements AutoCloseable {
 				"chaos.given=" + this.folder.resolve("given"), "chaos.stored=" + this.folder.resolve("stored"),
 				"gobridge.mqtt.url=" + this.tap.url(), "gobridge.mqtt.client-id=chaos",
 				"gobridge.mqtt.session.protocol=" + this.protocol, "gobridge.mqtt.store.path=" + store(),
-				"gobridge.mqtt.dead-letter.max-records=1000000", "gobridge.mqtt." + this.mode.property,
+				"gobridge.mqtt.dead-letter.max-records=1000000", "gobridge.mqtt.preset=none",
+				"gobridge.mqtt." + this.mode.property,
 				// Small segments, so that they are sealed, compacted and deleted.
 				"gobridge.mqtt.inbox.max-size=1MB", "gobridge.mqtt.session.keep-alive=" + KEEP_ALIVE_SECONDS + "s",
 				"gobridge.mqtt.session.connect-timeout=5s", "gobridge.mqtt.reconnect.initial-delay=100ms",

@@ -103,7 +103,7 @@ class DeduplicationKillTests {
 					"spring.datasource.url=" + ((PGSimpleDataSource) database.dataSource()).getUrl(),
 					"spring.datasource.username=app", "gobridge.mqtt.url=" + broker.url(),
 					"gobridge.mqtt.jdbc.initialize-schema=always", "gobridge.mqtt.dead-letter.store=jdbc",
-					inbox ? "gobridge.mqtt.inbox.enabled=true" : "gobridge.mqtt.route.on-outage=wait");
+					"gobridge.mqtt.inbox.enabled=" + inbox, "gobridge.mqtt.route.on-outage=wait");
 			IntStream.range(0, instances).forEach(this::start);
 			awaitSubscriptions(publisher);
 			CompletableFuture<Void> load = CompletableFuture.runAsync(() -> publish(publisher),

@@ -44,6 +44,10 @@ abstract class PresetFixture {
 
 	/** Returns the preset's key, and for replicas the keys of their database. */
 	String[] presetKeys() {
+		if ("resilient".equals(this.preset)) {
+			// The manual's examples do not name the default.
+			return new String[0];
+		}
 		return isReplicated() ? RunningRecipe.replicaKeys(postgreSql())
 				: new String[] { "gobridge.mqtt.preset=" + this.preset };
 	}

@@ -37,8 +37,8 @@ final class RunningRecipe extends RunningApplication {
 	}
 
 	static TestApplication resilient(Class<?>... beans) {
-		return application(beans).properties("gobridge.mqtt.preset=resilient",
-				"spring.autoconfigure.exclude=" + DataSourceAutoConfiguration.class.getName());
+		return application(beans)
+			.properties("spring.autoconfigure.exclude=" + DataSourceAutoConfiguration.class.getName());
 	}
 
 	static TestApplication replicated(PostgreSql database, Class<?>... beans) {

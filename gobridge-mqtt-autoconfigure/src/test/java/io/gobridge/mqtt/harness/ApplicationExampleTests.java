@@ -15,7 +15,7 @@ class ApplicationExampleTests {
 	void aMessageThatArrivesDuringARestartIsHandled() {
 		try (MosquittoBroker broker = MosquittoBroker.run(); TestClient device = TestClient.connect(broker.port())) {
 			TestApplication application = TestApplication.of(TestApplication.Starter.class, Readings.class)
-				.mqtt("preset=resilient", "client-id=example", "url=" + broker.url());
+				.mqtt("client-id=example", "url=" + broker.url());
 			application.start().awaitActive().close();
 			device.publish("readings", 1, "21.5");
 			try (RunningApplication restarted = application.start()) {

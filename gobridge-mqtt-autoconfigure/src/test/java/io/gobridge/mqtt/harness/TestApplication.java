@@ -51,14 +51,8 @@ public final class TestApplication {
 	/**
 	 * Returns Spring Boot's runner with the starter and further auto-configurations. It
 	 * starts faster and can assert a failed start, but publishes none of Boot's events.
-	 * Unless the test names a preset, it has {@code none}.
 	 */
 	public static ApplicationContextRunner runner(Class<?>... autoConfigurations) {
-		return runnerWithDefaults(autoConfigurations).withPropertyValues("gobridge.mqtt.preset=none");
-	}
-
-	/** The same with the default preset. */
-	public static ApplicationContextRunner runnerWithDefaults(Class<?>... autoConfigurations) {
 		return new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
 			.withConfiguration(AutoConfigurations.of(autoConfigurations));

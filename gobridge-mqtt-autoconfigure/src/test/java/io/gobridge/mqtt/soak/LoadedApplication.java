@@ -50,7 +50,7 @@ class LoadedApplication implements ChildApplication.Answers {
 	static ChildProcess start(Path folder, String heap, String url, String... properties) {
 		return TestApplication.of(LoadedApplication.class)
 			.properties("spring.application.name=loaded")
-			.mqtt("url=" + url, "store.path=" + folder.resolve("store"))
+			.mqtt("preset=none", "url=" + url, "store.path=" + folder.resolve("store"))
 			.properties(properties)
 			.fork(new ChildJvm().patience(Duration.ofHours(1))
 				.heap(heap)

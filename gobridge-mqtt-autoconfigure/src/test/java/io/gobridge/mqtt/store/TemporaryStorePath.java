@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import org.jspecify.annotations.Nullable;
-import org.junit.platform.engine.support.descriptor.ClassSource;
 import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.LauncherSessionListener;
 import org.junit.platform.launcher.TestExecutionListener;
@@ -15,12 +15,14 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * Gives each test class a store of its own: no test leaves one in the project, and none
- * sees the subscriptions or dead letters of a class that happened to run before it.
+ * Gives each test and each class a store of its own: none is left in the project, and no
+ * test gets the inbox, subscriptions or dead letters of one that ran before it.
  */
 public final class TemporaryStorePath implements LauncherSessionListener, TestExecutionListener {
 
 	public static final String KEY = "gobridge.mqtt.store.path";
+
+	private final AtomicInteger started = new AtomicInteger();
 
 	private @Nullable Path directory;
 
@@ -37,9 +39,7 @@ public final class TemporaryStorePath implements LauncherSessionListener, TestEx
 
 	@Override
 	public void executionStarted(TestIdentifier test) {
-		if (test.getSource().orElse(null) instanceof ClassSource source) {
-			System.setProperty(KEY, this.directory.resolve(source.getJavaClass().getNestHost().getName()).toString());
-		}
+		System.setProperty(KEY, this.directory.resolve("store-" + this.started.incrementAndGet()).toString());
 	}
 
 	@Override

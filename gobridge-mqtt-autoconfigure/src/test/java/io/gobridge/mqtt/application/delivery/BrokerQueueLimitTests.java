@@ -116,8 +116,9 @@ class BrokerQueueLimitTests {
 	private ApplicationContextRunner application(TestBroker broker, Handlers handlers) {
 		return TestApplication.runner()
 			.withBean(Handlers.class, () -> handlers)
-			.withPropertyValues("spring.application.name=plain", "gobridge.mqtt.url=" + broker.url(),
-					"gobridge.mqtt.sessions.urgent.url=" + broker.url(), "gobridge.mqtt.store.path=" + this.store);
+			.withPropertyValues("spring.application.name=plain", "gobridge.mqtt.preset=none",
+					"gobridge.mqtt.url=" + broker.url(), "gobridge.mqtt.sessions.urgent.url=" + broker.url(),
+					"gobridge.mqtt.store.path=" + this.store);
 	}
 
 	private static void awaitActive(ApplicationContext context) {

@@ -58,8 +58,9 @@ class BrokerQueueingTests {
 				HiveMqBroker hiveMq = HiveMqBroker.builder().inMemory().start();
 				PlainClient toMosquitto = PlainClient.connect(mosquitto.port());
 				PlainClient toHiveMq = PlainClient.connect(hiveMq.port())) {
-			List<String> properties = new ArrayList<>(List.of("gobridge.mqtt.store.path=" + store,
-					"gobridge.mqtt.url=" + mosquitto.url(), "gobridge.mqtt.client-id=unused"));
+			List<String> properties = new ArrayList<>(
+					List.of("gobridge.mqtt.preset=none", "gobridge.mqtt.store.path=" + store,
+							"gobridge.mqtt.url=" + mosquitto.url(), "gobridge.mqtt.client-id=unused"));
 			Map<String, Load> sessions = new LinkedHashMap<>();
 			for (String broker : List.of("five", "three", "hive")) {
 				for (Load load : Load.values()) {

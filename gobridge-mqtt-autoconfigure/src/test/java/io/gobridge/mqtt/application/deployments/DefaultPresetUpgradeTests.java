@@ -99,7 +99,7 @@ class DefaultPresetUpgradeTests {
 		return TestApplication.of(TestApplication.Starter.class)
 			.sources(routes)
 			.properties("spring.application.name=upgraded")
-			.mqtt("preset=", "url=" + this.link.url(), "store.path=" + this.store, "publish.outbox.store=embedded",
+			.mqtt("url=" + this.link.url(), "store.path=" + this.store, "publish.outbox.store=embedded",
 					"shutdown.drain-timeout=1s", "router.unmatched-grace=1s");
 	}
 

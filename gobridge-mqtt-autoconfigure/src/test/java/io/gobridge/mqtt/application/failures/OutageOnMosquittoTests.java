@@ -67,7 +67,8 @@ class OutageOnMosquittoTests {
 	private ApplicationContextRunner application(String url) {
 		return TestApplication.runner()
 			.withPropertyValues("gobridge.mqtt.url=" + url, "gobridge.mqtt.client-id=outages",
-					"gobridge.mqtt.store.path=" + this.store, "gobridge.mqtt.route.retry.max-retries=0");
+					"gobridge.mqtt.preset=none", "gobridge.mqtt.store.path=" + this.store,
+					"gobridge.mqtt.route.retry.max-retries=0");
 	}
 
 	@ParameterizedTest

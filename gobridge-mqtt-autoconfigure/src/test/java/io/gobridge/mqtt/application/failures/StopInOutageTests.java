@@ -52,8 +52,9 @@ class StopInOutageTests {
 	@ValueSource(strings = { "preset=resilient", "inbox.enabled=true", "route.on-outage=wait" })
 	void aStopDuringAnOutageIsNotLoggedAsARecovery(String setting, CapturedOutput log) {
 		TestApplication.runner()
-			.withPropertyValues("gobridge.mqtt." + setting, "gobridge.mqtt.client-id=meters",
-					"gobridge.mqtt.url=" + this.broker.url(), "gobridge.mqtt.store.path=" + this.store)
+			.withPropertyValues("gobridge.mqtt.preset=none", "gobridge.mqtt." + setting,
+					"gobridge.mqtt.client-id=meters", "gobridge.mqtt.url=" + this.broker.url(),
+					"gobridge.mqtt.store.path=" + this.store)
 			.withBean(Readings.class)
 			.run((context) -> {
 				SessionAwait.awaitActive(context.getBean(MqttSession.class));

@@ -97,10 +97,11 @@ class Qos0KeysTests {
 
 	@Test
 	void withoutAnInboxAMinQosOf0FailsTheStartAnd1DoesNot() {
-		application("routes.readings.inbox-min-qos=0").run((context) -> assertThat(context).getFailure()
+		application("preset=none", "routes.readings.inbox-min-qos=0").run((context) -> assertThat(context).getFailure()
 			.hasStackTraceContaining("gobridge.mqtt.routes[readings].inbox-min-qos")
 			.hasStackTraceContaining("has no inbox"));
-		application("routes.readings.inbox-min-qos=1").run((context) -> assertThat(context).hasNotFailed());
+		application("preset=none", "routes.readings.inbox-min-qos=1")
+			.run((context) -> assertThat(context).hasNotFailed());
 	}
 
 	@ParameterizedTest

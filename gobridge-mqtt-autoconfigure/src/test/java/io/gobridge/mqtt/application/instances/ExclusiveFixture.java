@@ -62,7 +62,7 @@ abstract class ExclusiveFixture {
 			.sources(sources)
 			.properties("spring.application.name=press-line", "spring.datasource.url=" + this.database.getUrl(),
 					"spring.datasource.username=app", "spring.datasource.hikari.minimum-idle=1")
-			.mqtt("preset=", "url=" + this.broker.url(), "store.path=" + this.store, "session.mode=exclusive");
+			.mqtt("url=" + this.broker.url(), "store.path=" + this.store, "session.mode=exclusive");
 	}
 
 	int rows(String table) {

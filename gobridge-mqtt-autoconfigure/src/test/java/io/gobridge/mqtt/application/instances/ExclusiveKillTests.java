@@ -196,7 +196,7 @@ class ExclusiveKillTests {
 			this.name = name;
 			this.process = ExclusiveProcess.start(name, ExclusiveKillTests.this.folder.resolve(name),
 					ExclusiveKillTests.this.dataSource.getUrl(), "url=" + ExclusiveKillTests.this.tap.url(),
-					"client-id=plant", "preset=", "session.mode=exclusive");
+					"client-id=plant", "session.mode=exclusive");
 			ExclusiveKillTests.this.instances.add(this);
 		}
 

@@ -39,8 +39,9 @@ class BatchRouteTests {
 				TestClient peer = TestClient.connect(broker.port())) {
 			TestApplication.runner(JacksonAutoConfiguration.class)
 				.withPropertyValues("gobridge.mqtt.url=mqtt://127.0.0.1:" + broker.port(),
-						"gobridge.mqtt.client-id=batches", "gobridge.mqtt.dead-letter.store=none",
-						"gobridge.mqtt.session.receive-maximum=" + WINDOW, "size=200")
+						"gobridge.mqtt.client-id=batches", "gobridge.mqtt.preset=none",
+						"gobridge.mqtt.dead-letter.store=none", "gobridge.mqtt.session.receive-maximum=" + WINDOW,
+						"size=200")
 				.withBean(Readings.class)
 				.run((context) -> {
 					SessionAwait.awaitActive(context.getBean(MqttSession.class));

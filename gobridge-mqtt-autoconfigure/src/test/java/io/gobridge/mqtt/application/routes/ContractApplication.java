@@ -45,7 +45,7 @@ final class ContractApplication implements AutoCloseable {
 	ContractApplication(String property, Path store) {
 		this.context = TestApplication.of(Beans.class)
 			.properties("management.tracing.sampling.probability=1.0", "gobridge.mqtt.url=" + this.line.url(),
-					"gobridge.mqtt.client-id=contract", "gobridge.mqtt." + property,
+					"gobridge.mqtt.client-id=contract", "gobridge.mqtt.preset=none", "gobridge.mqtt." + property,
 					// The following properties only shorten the waits.
 					"gobridge.mqtt.route.retry.initial-interval=1ms", "gobridge.mqtt.route.max-redeliveries=1",
 					"gobridge.mqtt.route.retry-later.initial-interval=50ms",

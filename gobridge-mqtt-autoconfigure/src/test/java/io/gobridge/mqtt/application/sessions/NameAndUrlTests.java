@@ -83,7 +83,7 @@ class NameAndUrlTests {
 		return TestApplication.of(TestApplication.Starter.class)
 			.bean(Readings.class, this.readings)
 			.properties("spring.application.name=telemetry")
-			.mqtt("preset=", "url=" + this.broker.url(), "store.path=" + this.folder.resolve(".gobridge"));
+			.mqtt("url=" + this.broker.url(), "store.path=" + this.folder.resolve(".gobridge"));
 	}
 
 	static class Readings {

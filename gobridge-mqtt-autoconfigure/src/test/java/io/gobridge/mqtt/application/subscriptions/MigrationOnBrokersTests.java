@@ -128,7 +128,7 @@ class MigrationOnBrokersTests {
 					MqttEndpointAutoConfiguration.class, EndpointAutoConfiguration.class,
 					JacksonEndpointAutoConfiguration.class, HealthContributorAutoConfiguration.class,
 					HealthContributorRegistryAutoConfiguration.class)
-			.withPropertyValues("gobridge.mqtt.router.unmatched-grace=700ms",
+			.withPropertyValues("gobridge.mqtt.preset=none", "gobridge.mqtt.router.unmatched-grace=700ms",
 					"management.endpoints.web.exposure.include=mqtt", "management.endpoints.jmx.exposure.include=mqtt",
 					"spring.jmx.enabled=true");
 
