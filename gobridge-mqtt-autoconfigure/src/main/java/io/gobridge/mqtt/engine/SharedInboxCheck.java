@@ -174,10 +174,9 @@ final class SharedInboxCheck {
 			this.waits = counted.join();
 		}
 		if (counted == null || (counted.isDone() && this.waits && now - this.nextCount >= 0)) {
-			boolean ran = this.ownerRan;
 			this.nextCount = now + this.countPauses.next().toNanos();
 			this.count = CompletableFuture
-				.supplyAsync(() -> hasWaitingMessages(rule, owner, ran),
+				.supplyAsync(() -> hasWaitingMessages(rule, owner),
 						(task) -> Threads.start("gobridge-mqtt-store-owner", null, task))
 				.exceptionally(this::uncounted);
 			return false;
@@ -185,12 +184,12 @@ final class SharedInboxCheck {
 		return counted.isDone() && !counted.join() && now - this.unchangedSince >= SILENCE.toNanos();
 	}
 
-	private boolean hasWaitingMessages(StoreRule rule, Owner owner, boolean ran) {
+	private boolean hasWaitingMessages(StoreRule rule, Owner owner) {
 		// Another application has an outbox and retries under its own name.
 		if (owner.application().equals(rule.application())) {
 			Outbox outbox = this.stores.outbox();
 			RetryLater retries = this.stores.retries();
-			if ((outbox != null && rule.waitsForOwner(outbox.size().join().oldest(), ran))
+			if ((outbox != null && outbox.size().join().records() > 0)
 					|| (retries != null && retries.store().oldestArrival().join().isPresent())) {
 				return true;
 			}
@@ -224,7 +223,7 @@ final class SharedInboxCheck {
 	private void refuse(StoreRule rule, Owner owner) {
 		StoreException refusal = rule.refusal("session '" + this.settings.session().name() + "' in the database",
 				"client-id", owner.application(), owner.broker());
-		// Durable publishes are taken while the stores may yet prove to be abandoned.
+		// Durable publishes wait while the stores may yet prove to be abandoned.
 		rule.refuseInbox((this.ownerRan || this.waits) ? refusal : null);
 		this.refused = true;
 		this.degradations.begin(ProblemKind.OTHER_BROKER, SUBJECT, refusal.getProblem(), refusal.getRemedy());

@@ -238,7 +238,7 @@ public final class JdbcOutbox implements Outbox {
 		try {
 			OutboxBroker broker = this.broker;
 			if (broker != null) {
-				broker.checkWrite();
+				broker.checkWrite(this.store);
 			}
 			checkRoom(this.records.get());
 			ApplicationTransaction transaction = this.store.transactions().current();
@@ -536,6 +536,10 @@ public final class JdbcOutbox implements Outbox {
 
 	@Override
 	public CompletableFuture<Size> recentSize() {
+		OutboxBroker broker = this.broker;
+		if (broker != null) {
+			broker.prepare(this.store);
+		}
 		return this.watch.count(this).whenComplete((told, failure) -> {
 			if (this.closed) {
 				// A late count has joined the watch again.

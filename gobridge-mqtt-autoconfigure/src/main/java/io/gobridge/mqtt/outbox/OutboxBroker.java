@@ -1,11 +1,16 @@
 package io.gobridge.mqtt.outbox;
 
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.store.BrokerName;
 import io.gobridge.mqtt.store.BrokerSchema;
 import io.gobridge.mqtt.store.JdbcFailures;
@@ -33,14 +38,22 @@ public final class OutboxBroker {
 
 	private static final String CHANGE = "UPDATE " + TABLE + " SET ADDRESSES = ?, CLUSTER_ID = ? WHERE OUTBOX = ?";
 
+	/** Long enough for a replica to find that the former owner has gone. */
+	private static final Duration PATIENCE = Duration.ofSeconds(15);
+
+	private static final Duration PAUSE = Duration.ofMillis(200);
+
 	private final BrokerSchema schema;
 
 	private final String outbox;
 
 	private final StoreRule rule;
 
-	/** Whether a replica of another broker was seen to hold the outbox. */
-	private volatile boolean ownerRan;
+	/** The last read of the record. Guarded by this object. */
+	private CompletableFuture<List<BrokerName>> lastRead = CompletableFuture.completedFuture(List.of());
+
+	/** Whether the outbox was once found to be this replica's. */
+	private volatile boolean admitted;
 
 	/**
 	 * Creates the record without reading it.
@@ -52,12 +65,60 @@ public final class OutboxBroker {
 		this.rule = rule;
 	}
 
-	/** Fails if a message that is stored now would be sent to another broker. */
-	void checkWrite() {
+	/**
+	 * Fails if a message that is stored now could be sent to another broker. Waits while
+	 * it is not yet known whose the outbox is.
+	 */
+	void checkWrite(JdbcStore store) {
+		long start = SessionClock.SYSTEM.nanoTime();
+		while (this.rule.refusal() == null && !this.admitted) {
+			long left = PATIENCE.toNanos() - (SessionClock.SYSTEM.nanoTime() - start);
+			List<BrokerName> recorded = await(look(store), Math.max(left, PAUSE.toNanos()));
+			if (!maySend(recorded)) {
+				if (left <= 0 || Thread.currentThread().isInterrupted()) {
+					throw refusal(recorded.get(0));
+				}
+				LockSupport.parkNanos(PAUSE.toNanos());
+			}
+		}
 		StoreException refusal = this.rule.refusal();
 		if (refusal != null) {
 			throw refusal;
 		}
+	}
+
+	/** Reads the record early, since publishers may soon hold all connections. */
+	void prepare(JdbcStore store) {
+		if (!this.admitted && this.rule.refusal() == null) {
+			look(store).thenAccept(this::maySend);
+		}
+	}
+
+	/** Reads the record, unless a read is under way. */
+	private synchronized CompletableFuture<List<BrokerName>> look(JdbcStore store) {
+		if (this.lastRead.isDone()) {
+			this.lastRead = read(store);
+		}
+		return this.lastRead;
+	}
+
+	private List<BrokerName> await(CompletableFuture<List<BrokerName>> read, long nanos) {
+		try {
+			return read.copy().orTimeout(nanos, TimeUnit.NANOSECONDS).join();
+		}
+		catch (CompletionException ex) {
+			throw (ex.getCause() instanceof RuntimeException failure) ? failure
+					: new StoreException(StoreException.Kind.UNAVAILABLE, "of the outbox '" + this.outbox + "'",
+							"did not answer in time", "Check the database and its pool.", ex.getCause());
+		}
+	}
+
+	private boolean maySend(List<BrokerName> recorded) {
+		boolean may = recorded.isEmpty() || this.rule.maySend(recorded.get(0));
+		if (may) {
+			this.admitted = true;
+		}
+		return may;
 	}
 
 	/**
@@ -68,7 +129,7 @@ public final class OutboxBroker {
 	CompletableFuture<Boolean> hold(JdbcStore store, Supplier<CompletableFuture<Boolean>> take,
 			Supplier<CompletableFuture<Outbox.Size>> size) {
 		return read(store).thenCompose((recorded) -> {
-			CompletableFuture<Boolean> taken = (recorded.isEmpty() || this.rule.maySend(recorded.get(0))) ? take.get()
+			CompletableFuture<Boolean> taken = maySend(recorded) ? take.get()
 					: takeIfAbandoned(recorded.get(0), take, size);
 			return taken.thenCompose((held) -> {
 				this.rule.refuseOutbox(null);
@@ -87,13 +148,12 @@ public final class OutboxBroker {
 	private CompletableFuture<Boolean> takeIfAbandoned(BrokerName owner, Supplier<CompletableFuture<Boolean>> take,
 			Supplier<CompletableFuture<Outbox.Size>> size) {
 		return size.get().thenCompose((waiting) -> {
-			if (this.rule.waitsForOwner(waiting.oldest(), this.ownerRan)) {
+			if (waiting.records() > 0) {
 				throw refuse(owner);
 			}
 			return take.get();
 		}).thenApply((held) -> {
 			if (!held) {
-				this.ownerRan = true;
 				throw refuse(owner);
 			}
 			return true;
@@ -101,10 +161,14 @@ public final class OutboxBroker {
 	}
 
 	private StoreException refuse(BrokerName owner) {
-		StoreException refusal = this.rule.refusal("the outbox '" + this.outbox + "'", "publish.outbox.name",
-				this.rule.application(), owner);
+		StoreException refusal = refusal(owner);
 		this.rule.refuseOutbox(refusal);
 		return refusal;
+	}
+
+	private StoreException refusal(BrokerName owner) {
+		return this.rule.refusal("the outbox '" + this.outbox + "'", "publish.outbox.name", this.rule.application(),
+				owner);
 	}
 
 	private CompletableFuture<List<BrokerName>> read(JdbcStore store) {

@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.store;
 
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -38,8 +37,6 @@ public final class StoreRule {
 	private final Declaration declared;
 
 	private final boolean hasLedgerElsewhere;
-
-	private final Instant created = Instant.now();
 
 	/** The other broker whose stores this replica may take over. */
 	private volatile @Nullable BrokerName released;
@@ -163,17 +160,6 @@ public final class StoreRule {
 	/** Whether this replica has found that it moves the stores from another broker. */
 	public boolean isMoving() {
 		return this.released != null;
-	}
-
-	/**
-	 * Whether a message in a shared outbox may be another owner's. Without a sign of that
-	 * owner, what was stored since this session was created counts as its own. Otherwise
-	 * a publish at the start would keep an application from its empty stores.
-	 * @param oldest when the oldest waiting message was stored
-	 * @param ownerRan whether the other owner has been seen to run
-	 */
-	public boolean waitsForOwner(@Nullable Instant oldest, boolean ownerRan) {
-		return oldest != null && (ownerRan || oldest.isBefore(this.created));
 	}
 
 	/**

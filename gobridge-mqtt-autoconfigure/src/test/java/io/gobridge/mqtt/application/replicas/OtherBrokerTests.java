@@ -113,6 +113,21 @@ class OtherBrokerTests {
 		assertThat(laptop.isReady()).isFalse();
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "true, keep-jvm-alive=never", "false, keep-jvm-alive=never", "true, client-id=laptop" })
+	void aPublishAtTheStartDoesNotEnterTheOutboxOfAnotherBroker(boolean ownerRuns, String setting) {
+		begin(DatabaseKind.POSTGRESQL.create());
+		FleetReplica owner = leaderWithBacklog();
+		if (!ownerRuns) {
+			owner.close();
+		}
+		FleetReplica laptop = this.site.replica(this.second.url(), OUTBOX, setting, "auto-startup=false");
+		CompletableFuture<Void> stored = CompletableFuture
+			.runAsync(() -> laptop.template().publishDurably("commands", "astray").stored().join());
+		laptop.engine().start();
+		assertThatThrownBy(stored::join).hasMessageContaining("belongs to");
+	}
+
 	@Test
 	void theOwnersReplicasHandOverUnderTrafficBesideAnotherBrokersReplica() {
 		begin(DatabaseKind.POSTGRESQL.create());
