@@ -102,7 +102,7 @@ public enum Overdraft {
 	 * Whether the limit is reached, and nothing has changed for this many nanoseconds.
 	 */
 	public boolean isStalled(long nanos) {
-		return !hasRoom() && System.nanoTime() - this.changedAt >= nanos;
+		return !hasRoom() && SessionClock.SYSTEM.nanoTime() - this.changedAt >= nanos;
 	}
 
 	public Account newAccount() {
@@ -134,7 +134,7 @@ public enum Overdraft {
 
 	/** Lets one waiting thread go ahead, and makes the others wait again. */
 	private boolean restartWait() {
-		this.changedAt = System.nanoTime();
+		this.changedAt = SessionClock.SYSTEM.nanoTime();
 		return true;
 	}
 
@@ -201,7 +201,7 @@ public enum Overdraft {
 		}
 
 		private boolean add(long bytes) {
-			Overdraft.this.changedAt = System.nanoTime();
+			Overdraft.this.changedAt = SessionClock.SYSTEM.nanoTime();
 			this.held += bytes;
 			Overdraft.this.lent += bytes;
 			return true;

@@ -238,7 +238,8 @@ class ActuatorAutoConfigurationTests {
 		CountDownLatch over = new CountDownLatch(1);
 		try (ScriptedBroker broker = ScriptedBroker.run().autoRespond()) {
 			this.contextRunner
-				.withPropertyValues("gobridge.mqtt.url=" + broker.url(), "gobridge.mqtt.route.stuck-after=200ms")
+				.withPropertyValues("gobridge.mqtt.url=" + broker.url(), "gobridge.mqtt.route.stuck-after=200ms",
+						"gobridge.mqtt.preset=none")
 				.run((context) -> {
 					context.getBean(MqttRouteRegistry.class)
 						.register(MqttRouteDefinition.builder("slow")

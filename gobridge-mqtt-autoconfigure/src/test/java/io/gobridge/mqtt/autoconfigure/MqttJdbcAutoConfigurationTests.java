@@ -67,8 +67,8 @@ class MqttJdbcAutoConfigurationTests {
 		.withPropertyValues("gobridge.mqtt.client-id=kept", "gobridge.mqtt.url=" + URL,
 				"spring.datasource.generate-unique-name=true");
 
-	private final ApplicationContextRunner jdbc = this.contextRunner
-		.withPropertyValues("gobridge.mqtt.ledger.store=jdbc", "gobridge.mqtt.dead-letter.store=jdbc");
+	private final ApplicationContextRunner jdbc = this.contextRunner.withPropertyValues("gobridge.mqtt.preset=none",
+			"gobridge.mqtt.ledger.store=jdbc", "gobridge.mqtt.dead-letter.store=jdbc");
 
 	@Test
 	void keepsLedgerAndDeadLettersInTheDatabaseOfTheApplication() {

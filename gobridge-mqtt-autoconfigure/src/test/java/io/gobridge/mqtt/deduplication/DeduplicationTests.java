@@ -112,7 +112,7 @@ class DeduplicationTests {
 			.of(ReadingRoutes.class, JacksonAutoConfiguration.class, MqttJdbcAutoConfiguration.class,
 					GoBridgeMqttAutoConfiguration.class, MqttMetricsAutoConfiguration.class)
 			.mqtt("url=" + broker.url(), "client-id=" + UUID.randomUUID(), "jdbc.initialize-schema=always",
-					"ledger.store=jdbc", "dead-letter.store=jdbc", "publish.outbox.store=jdbc",
+					"preset=none", "ledger.store=jdbc", "dead-letter.store=jdbc", "publish.outbox.store=jdbc",
 					"route.retry.initial-interval=1ms", "route.retry.max-retries=1",
 					"route.retry-later.initial-interval=20ms")
 			.properties("spring.application.name=meters")

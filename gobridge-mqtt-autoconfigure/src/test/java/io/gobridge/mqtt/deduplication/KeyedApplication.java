@@ -7,7 +7,6 @@ import java.util.Date;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
-
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.broker.PacketType;
@@ -57,7 +56,8 @@ public final class KeyedApplication {
 				.withBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(database))
 				.withBean(KeyedApplication.class)
 				.withPropertyValues("spring.application.name=billing", "gobridge.mqtt.url=" + broker.url(),
-						"gobridge.mqtt.jdbc.initialize-schema=never",
+						// A PUBACK then shows that the message is handled.
+						"gobridge.mqtt.preset=none", "gobridge.mqtt.jdbc.initialize-schema=never",
 						"gobridge.mqtt.route.deduplication-retention=36500d")
 				.withPropertyValues(properties)
 				.run((context) -> {

@@ -97,7 +97,7 @@ final class SharingApplication implements AutoCloseable {
 					GoBridgeMqttAutoConfiguration.class)
 			.properties("spring.application.name=meters")
 			.mqtt("url=" + broker.url(), "client-id=" + UUID.randomUUID(), "jdbc.initialize-schema=always",
-					"ledger.store=jdbc", "dead-letter.store=jdbc", "publish.outbox.store=jdbc",
+					"preset=none", "ledger.store=jdbc", "dead-letter.store=jdbc", "publish.outbox.store=jdbc",
 					"route.retry.initial-interval=1ms", "route.retry.max-retries=1")
 			.mqtt(settings)
 			.beans((context) -> register(context, pool, jpa))

@@ -148,7 +148,7 @@ public final class ChildJvm {
 		return builder;
 	}
 
-	static String tool(String name) {
+	public static String tool(String name) {
 		return Path.of(System.getProperty("java.home"), "bin", name).toString();
 	}
 

@@ -135,7 +135,7 @@ class ApplicationTransactionTests {
 		context = TestApplication
 			.of(TransactionalRoutes.class, JacksonAutoConfiguration.class, MqttJdbcAutoConfiguration.class,
 					GoBridgeMqttAutoConfiguration.class)
-			.mqtt("url=" + broker.url(), "client-id=" + UUID.randomUUID(), "ledger.store=jdbc",
+			.mqtt("url=" + broker.url(), "client-id=" + UUID.randomUUID(), "preset=none", "ledger.store=jdbc",
 					"dead-letter.store=jdbc", "publish.outbox.store=jdbc", "publish.outbox.name=" + UUID.randomUUID(),
 					"route.retry.initial-interval=1ms", "routes.waiting.retry.max-retries=1000000",
 					"routes.waiting.retry.not-retryable=java.lang.Exception",

@@ -138,7 +138,7 @@ public class FailurePolicyTests {
 	void storesOfTheApplicationTakeThePlaceOfOursAndMayBlock() {
 		OwnLedger ledger = new OwnLedger();
 		OwnDeadLetters letters = new OwnDeadLetters();
-		application("own").withPropertyValues("gobridge.mqtt.route.retry.max-retries=0")
+		application("own").withPropertyValues("gobridge.mqtt.preset=none", "gobridge.mqtt.route.retry.max-retries=0")
 			.withBean(SubscriptionLedger.class, () -> ledger)
 			.withBean(DeadLetterStore.class, () -> letters)
 			.withBean(Broken.class)

@@ -426,8 +426,7 @@ class ReturnValueTests {
 					.build()));
 		try {
 			until(() -> received("out/" + this.id).size() > 100);
-			assertThat(context.getBean(SessionEngines.class).get("default").router().snapshot().unsettled())
-				.isPositive();
+			until(() -> context.getBean(SessionEngines.class).get("default").router().backlog() > 0);
 		}
 		finally {
 			end.complete(null);

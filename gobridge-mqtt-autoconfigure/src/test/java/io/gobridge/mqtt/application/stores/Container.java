@@ -61,7 +61,7 @@ final class Container {
 	/** The top-level directories that the JVM needs of this machine. */
 	private static String borrowedDirectories() {
 		Stream<String> ofJava = Stream
-			.concat(Stream.of(System.getProperty("java.home")),
+			.concat(Stream.of(ChildJvm.tool("java")),
 					Stream.of(System.getProperty("java.class.path").split(File.pathSeparator)))
 			.map((entry) -> Path.of(entry).toAbsolutePath().getName(0).toString());
 		return Stream.concat(Stream.of("bin", "dev", "etc", "lib", "lib64", "proc", "usr"), ofJava)

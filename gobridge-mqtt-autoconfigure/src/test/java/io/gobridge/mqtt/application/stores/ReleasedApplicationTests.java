@@ -64,9 +64,9 @@ class ReleasedApplicationTests {
 			ApplicationContextRunner runner = TestApplication.runner(MqttJdbcAutoConfiguration.class)
 				.withBean(Routes.class)
 				.withPropertyValues("spring.application.name=billing", "gobridge.mqtt.client-id=billing",
-						"gobridge.mqtt.url=mqtt://127.0.0.1:" + broker.port(), "gobridge.mqtt.ledger.store=" + store,
-						"gobridge.mqtt.dead-letter.store=" + store, "gobridge.mqtt.publish.outbox.store=" + store,
-						"gobridge.mqtt.route.retry.max-retries=0",
+						"gobridge.mqtt.url=mqtt://127.0.0.1:" + broker.port(), "gobridge.mqtt.preset=resilient",
+						"gobridge.mqtt.ledger.store=" + store, "gobridge.mqtt.dead-letter.store=" + store,
+						"gobridge.mqtt.publish.outbox.store=" + store, "gobridge.mqtt.route.retry.max-retries=0",
 						"gobridge.mqtt.jdbc.initialize-schema=" + initialize);
 			runner = (kind != null) ? runner.withBean(DataSource.class, () -> database)
 					: runner.withPropertyValues("gobridge.mqtt.store.path=" + data.directory());

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Tests a handler thread that blocks while it writes the inbox's journal to a hanging
@@ -51,9 +52,12 @@ class InboxHangingJournalTests extends InboxRouterFixture {
 			this.inboxThread = this.threads;
 			lane = this.threads.submit(this.lanes.remove());
 			hang.reached().get();
-			this.loop.advance(Duration.ofMinutes(1));
-			assertThat(reported(Reason.INBOX_BLOCKED)).containsExactly("stalled");
-			assertThat(healthProblems()).isEmpty();
+			// The inbox's thread may begin its step at any moment of the first minute.
+			await().pollInSameThread().untilAsserted(() -> {
+				this.loop.advance(Duration.ofMinutes(1));
+				assertThat(reported(Reason.INBOX_BLOCKED)).containsExactly("stalled");
+				assertThat(healthProblems()).isEmpty();
+			});
 		}
 		finally {
 			this.inboxThread = this.loop;
