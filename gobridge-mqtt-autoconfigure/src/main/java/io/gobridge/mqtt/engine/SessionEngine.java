@@ -432,7 +432,7 @@ public final class SessionEngine implements AutoCloseable {
 
 	/**
 	 * Fails if messages may arrive for an inbox that would not last. A session that only
-	 * publishes may start, but takes no route later.
+	 * publishes may start, but has no inbox, and takes no route later.
 	 */
 	private void checkDisk() {
 		StoreException refusal = this.diskInbox.refusal();
@@ -442,6 +442,7 @@ public final class SessionEngine implements AutoCloseable {
 		if (hasDemands()) {
 			throw refusal;
 		}
+		router().refuseInbox();
 		this.base.registry.limit(this.name, RouteLimit.withoutRoutes(refusal.getProblem(), refusal.getRemedy()));
 	}
 
@@ -718,7 +719,7 @@ public final class SessionEngine implements AutoCloseable {
 		if (owner != null && router().inbox() != null) {
 			StoreDirectory.sign(inbox, owner);
 		}
-		if (settings().router().inbox().enabled()) {
+		if (router().isInboxEnabled()) {
 			ContainerLayer.warnIfItHolds(EmbeddedStores.canonical(settings().stores().path()));
 		}
 	}

@@ -123,6 +123,8 @@ public final class Router implements InboundFlow, ContinuedIntake {
 
 	private volatile boolean intakeClosed;
 
+	private volatile boolean inboxRefused;
+
 	/** Completes when the last stop has logged the backlog that it leaves. */
 	private final AtomicReference<CompletableFuture<Void>> reported = new AtomicReference<>(
 			CompletableFuture.completedFuture(null));
@@ -161,8 +163,8 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		this.dispatcher = new InboundMessageDispatcher(this.context, this.routes, batches, deadLetters, log);
 		this.poisons = new PoisonMessages(settings.session(), this.context.keys(), deadLetters, this.dispatcher::table,
 				clock, statistics(), log.limit());
-		this.inboxes = (directory, executor) -> new InboxRouting(this.context, directory, executor, deadLetters,
-				batches, log.limit(), this.discarded, this.failover);
+		this.inboxes = (directory, executor) -> new InboxRouting(this.context, directory, isInboxEnabled(), executor,
+				deadLetters, batches, log.limit(), this.discarded, this.failover);
 		this.scaleIn = new ScaleInDrain(loop, this::activity, ports.replies());
 		this.surplus = new Surplus(settings, loop, clock, ports.recovery(), this.routes::inbox);
 		this.skipped = new SkippedMessages(this.context, this::repeatsRetained, log.limit());
@@ -293,7 +295,15 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	}
 
 	public boolean isInboxEnabled() {
-		return this.context.settings().inbox().enabled();
+		return this.context.settings().inbox().enabled() && !this.inboxRefused;
+	}
+
+	/**
+	 * Leaves all messages to the broker, since the inbox would not last. Called before
+	 * the start of a session that takes no routes.
+	 */
+	public void refuseInbox() {
+		this.inboxRefused = true;
 	}
 
 	/** The state of the inbox, or {@code null} without one. */

@@ -167,11 +167,12 @@ public final class InboxRouting {
 
 	/**
 	 * Opens the inbox.
+	 * @param enabled whether it takes new messages, or is only drained
 	 * @param discarded counts the messages that an operator discards
 	 * @throws io.gobridge.mqtt.store.StoreException if the inbox is in use or cannot be
 	 * read
 	 */
-	public InboxRouting(RouterContext context, Path directory, Executor executor,
+	public InboxRouting(RouterContext context, Path directory, boolean enabled, Executor executor,
 			@Nullable DeadLetterWriter deadLetters, BatchTiming batches, LogLimit limit, LongAdder discarded,
 			@Nullable FailoverBuffer failover) {
 		RouterSettings settings = context.settings();
@@ -181,7 +182,7 @@ public final class InboxRouting {
 		this.batches = batches;
 		this.limit = limit;
 		this.clock = new ClockSteps(context.clock());
-		this.enabled = settings.inbox().enabled();
+		this.enabled = enabled;
 		this.backlogCheck = new BacklogCheck(context);
 		this.holdPool = settings.memory().heldKeys().newShare();
 		this.inbox = Inbox.open(
