@@ -89,9 +89,11 @@ class SharedTransactionKillTests {
 			this.application.properties("spring.application.name=meters", "spring.datasource.username=app",
 					"spring.datasource.url=" + ((PGSimpleDataSource) database.dataSource()).getUrl(),
 					"gobridge.mqtt.url=" + broker.url(), "gobridge.mqtt.client-id=meters",
-					"gobridge.mqtt.store.path=" + this.folder.resolve("store"), "gobridge.mqtt.inbox.enabled=true",
-					"gobridge.mqtt.jdbc.initialize-schema=always", "gobridge.mqtt.dead-letter.store=jdbc",
-					"gobridge.mqtt.route.retry.initial-interval=1ms");
+					"gobridge.mqtt.store.path=" + this.folder.resolve("store"),
+					// Each bad message has its own key, so they would look like an
+					// outage.
+					"gobridge.mqtt.route.isolate-failures=false", "gobridge.mqtt.jdbc.initialize-schema=always",
+					"gobridge.mqtt.dead-letter.store=jdbc", "gobridge.mqtt.route.retry.initial-interval=1ms");
 			start();
 			await().until(() -> send(publisher, -1).thenApply((done) -> count("count(*)", "true") > 0).join());
 			CompletableFuture<Void> load = CompletableFuture.runAsync(() -> publish(publisher),

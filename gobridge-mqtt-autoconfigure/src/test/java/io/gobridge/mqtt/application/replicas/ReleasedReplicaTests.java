@@ -63,6 +63,11 @@ class ReleasedReplicaTests {
 	private void takeOver(String release, DatabaseKind kind, DataSource database) {
 		new ResourceDatabasePopulator(false, false, "UTF-8", kind.released(release + "/replica")).execute(database);
 		try (ScriptedBroker broker = ScriptedBroker.run().autoRespond()) {
+			if (!release.equals("c43941ba")) {
+				// The release has recorded the port that its broker happened to have.
+				new JdbcTemplate(database).update("UPDATE GOBRIDGE_SESSION_BROKER SET ADDRESSES = ?",
+						"tcp://127.0.0.1:" + broker.port());
+			}
 			TestApplication.runner(MqttJdbcAutoConfiguration.class)
 				.withBean(ShortLeases.class)
 				.withBean(DataSource.class, () -> database)
