@@ -269,9 +269,11 @@ public final class RecordedHistory implements SessionHistory {
 	 */
 	private String reasonForUnknownHistory(KeyPrefix keys) {
 		String finding = "broker has kept a session of whose subscriptions nothing is recorded";
-		return keys.hasAllKeys() ? LogText.sentences("probably its working directory, volume or database has changed",
-				"Compare the " + this.ledger.place() + " with that of its last run", "The " + finding,
-				"Set another " + keys.own() + "client-id if somebody else uses this one", Runbook.MIGRATION_REQUIRED)
+		return keys.hasAllKeys()
+				? LogText.sentences("probably its url, working directory, volume or database has changed",
+						"Compare the " + this.ledger.place() + " with that of its last run", "The " + finding,
+						"Set another " + keys.own() + "client-id if somebody else uses this one",
+						Runbook.MIGRATION_REQUIRED)
 				: "somebody else may use the same " + keys.own() + "client-id, or its address has changed: the "
 						+ finding + " in the " + this.ledger.place();
 	}

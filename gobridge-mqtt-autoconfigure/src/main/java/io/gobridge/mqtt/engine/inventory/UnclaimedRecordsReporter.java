@@ -256,7 +256,8 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 			logger.warn(
 					"The {} records {} subscription(s) for a client id or broker address that no durable session uses: {}. "
 							+ "The broker may still queue messages for them. {}"
-							+ "Ignore this if only the address or cluster-id of the same broker changed",
+							+ "Ignore this if only the address or cluster-id of the same broker changed, or if another "
+							+ "application uses this store too",
 					store, abandoned.size(), StoreInventory.shown(abandoned), remedyForAbandoned());
 		}
 	}

@@ -180,7 +180,7 @@ class SetupMistakeTests {
 
 		String line = log.getAll().lines().filter((each) -> each.contains("is suspended")).findFirst().orElseThrow();
 		String message = line.substring(line.indexOf("Session 'default'"));
-		assertThat(message).startsWith("Session 'default' is suspended: probably its working directory")
+		assertThat(message).startsWith("Session 'default' is suspended: probably its url, working directory")
 			.contains("second with that of its last run", Runbook.MIGRATION_REQUIRED.toString());
 		assertThat(message.split(" ")).hasSizeLessThanOrEqualTo(50);
 	}
