@@ -47,7 +47,8 @@ class SharingSuspendedTests {
 			.withBean(JdbcTransactionManager.class, () -> manager)
 			.withBean(Readings.class, () -> new Readings(new TransactionTemplate(manager)))
 			.withPropertyValues("spring.application.name=meters", "gobridge.mqtt.url=" + this.broker.url(),
-					"gobridge.mqtt.store.path=" + folder, "management.endpoints.web.exposure.include=mqtt")
+					"gobridge.mqtt.preset=none", "gobridge.mqtt.store.path=" + folder,
+					"management.endpoints.web.exposure.include=mqtt")
 			.run((context) -> {
 				awaitActive(context);
 				assertThat(suspended(context)).isNull();

@@ -124,8 +124,9 @@ class SessionStoresTests {
 		Path path = path("store");
 		try (ChildProcess holder = new ChildJvm().start(StoreHolder.class, path.toString())) {
 			assertThat(holder.line()).isEqualTo("open");
-			runner(path).run((context) -> assertAnalysis(context.getStartupFailure(),
-					path + " is in use by process " + holder.pid(), "gobridge.mqtt.store.path"));
+			runner(path).withPropertyValues("gobridge.mqtt.store.on-locked=fail")
+				.run((context) -> assertAnalysis(context.getStartupFailure(),
+						path + " is in use by process " + holder.pid(), "gobridge.mqtt.store.path"));
 		}
 		runner(path).run((context) -> assertThat(context).hasNotFailed());
 	}

@@ -113,8 +113,9 @@ class NarrowEncodingTests {
 			TestApplication.runner(MqttJdbcAutoConfiguration.class)
 				.withBean(DataSource.class, () -> this.database)
 				.withBean(Routes.class)
-				.withPropertyValues("gobridge.mqtt.url=" + broker.url(), "gobridge.mqtt.dead-letter.store=jdbc",
-						"gobridge.mqtt.route.retry.max-retries=0", "spring.application.name=plants")
+				.withPropertyValues("gobridge.mqtt.url=" + broker.url(), "gobridge.mqtt.preset=none",
+						"gobridge.mqtt.dead-letter.store=jdbc", "gobridge.mqtt.route.retry.max-retries=0",
+						"spring.application.name=plants")
 				.run((context) -> {
 					awaitActive(context);
 					ScriptedConnection connection = broker.connections().get(0);

@@ -61,8 +61,8 @@ class IdleTimeoutTests {
 	private ApplicationContextRunner application(String url) {
 		return TestApplication.runner()
 			.withPropertyValues("spring.application.name=counter", "gobridge.mqtt.url=" + url,
-					"gobridge.mqtt.store.path=" + this.directory, "gobridge.mqtt.route.retry.initial-interval=1ms",
-					"gobridge.mqtt.jdbc.initialize-schema=always");
+					"gobridge.mqtt.preset=none", "gobridge.mqtt.store.path=" + this.directory,
+					"gobridge.mqtt.route.retry.initial-interval=1ms", "gobridge.mqtt.jdbc.initialize-schema=always");
 	}
 
 	@ParameterizedTest

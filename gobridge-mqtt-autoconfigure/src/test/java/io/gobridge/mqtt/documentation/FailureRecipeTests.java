@@ -120,7 +120,7 @@ class FailureRecipeTests {
 				TcpTap plantTap = TcpTap.to(plant.port())) {
 			this.peer.subscribe("plant/line/+/count", 1);
 			// A short drain timeout, or the stop would wait 25 s for the pending publish.
-			ApplicationContextRunner bridge = application("Forwarder").withPropertyValues(
+			ApplicationContextRunner bridge = application("Forwarder").withPropertyValues("gobridge.mqtt.preset=none",
 					"gobridge.mqtt.sessions.plant.url=" + plantTap.url(), "gobridge.mqtt.shutdown.drain-timeout=200ms");
 			bridge.run((context) -> {
 				awaitActive(context);

@@ -124,9 +124,9 @@ abstract class ClientManagerContractTests {
 			.runner(MqttIntegrationAutoConfiguration.class, MqttMetricsAutoConfiguration.class,
 					MqttObservationAutoConfiguration.class)
 			.withPropertyValues("gobridge.mqtt.url=" + broker().url(), "gobridge.mqtt.client-id=" + clientId,
-					"gobridge.mqtt.store.path=" + this.store, "gobridge.mqtt.route.retry.initial-interval=1ms",
-					"gobridge.mqtt.reconnect.initial-delay=20ms", "gobridge.mqtt.reconnect.max-delay=100ms",
-					"gobridge.mqtt.shutdown.drain-timeout=100ms")
+					"gobridge.mqtt.preset=none", "gobridge.mqtt.store.path=" + this.store,
+					"gobridge.mqtt.route.retry.initial-interval=1ms", "gobridge.mqtt.reconnect.initial-delay=20ms",
+					"gobridge.mqtt.reconnect.max-delay=100ms", "gobridge.mqtt.shutdown.drain-timeout=100ms")
 			.withBean(SimpleMeterRegistry.class, () -> this.meters)
 			.withBean("testHandler", TestHandler.class, () -> new TestHandler(this.arrived))
 			.withBean("testListener", TestListener.class, () -> new TestListener(this.events))

@@ -246,7 +246,7 @@ class MqttFlowTests {
 			entered.countDown();
 			awaitLatch(leave);
 		}).get();
-		run(flow, (context) -> {
+		run(TestApplication.runner().withPropertyValues("gobridge.mqtt.preset=none"), flow, (context) -> {
 			peer.publish("flow/3", 1, "hello");
 			awaitLatch(entered);
 			context.getBean(MqttSession.class).reconnect().get(60, TimeUnit.SECONDS);
@@ -269,7 +269,7 @@ class MqttFlowTests {
 			.channel((channels) -> channels.queue("handedOver", 10))
 			.handle(arriving(), (endpoint) -> endpoint.poller((pollers) -> pollers.fixedDelay(1)))
 			.get();
-		run(flow, (context) -> {
+		run(TestApplication.runner().withPropertyValues("gobridge.mqtt.preset=none"), flow, (context) -> {
 			MqttSession session = context.getBean(MqttSession.class);
 			peer.publish("flow/4", 1, "hello");
 			await().until(() -> this.arrived.size() == 1);

@@ -277,8 +277,8 @@ class ClusterTests {
 	private ApplicationContextRunner application() {
 		return TestApplication.runner()
 			.withBean(Application.class, () -> this.application)
-			.withPropertyValues("gobridge.mqtt.client-id=" + this.id, "gobridge.mqtt.store.path=" + this.folder,
-					"topic=" + this.id + "/in");
+			.withPropertyValues("gobridge.mqtt.preset=resilient", "gobridge.mqtt.client-id=" + this.id,
+					"gobridge.mqtt.store.path=" + this.folder, "topic=" + this.id + "/in");
 	}
 
 	private static String url(TcpTap... taps) {

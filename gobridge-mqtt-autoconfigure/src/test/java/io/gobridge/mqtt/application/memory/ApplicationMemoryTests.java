@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -50,11 +50,15 @@ import static org.awaitility.Awaitility.await;
 class ApplicationMemoryTests {
 
 	@ParameterizedTest
-	@ValueSource(strings = { "longStream", "manyStreams", "refusedReplies", "sessionsAtQos0", "sessionsAtQos1" })
-	void staysWithinTheHeap(String scenario, @TempDir Path store) {
+	@CsvSource({ "longStream, resilient", "manyStreams, resilient", "refusedReplies, resilient",
+			"sessionsAtQos0, resilient", "sessionsAtQos1, resilient", "manyStreams, none", "sessionsAtQos0, none",
+			"sessionsAtQos1, none" })
+	void staysWithinTheHeap(String scenario, String preset, @TempDir Path store) {
 		try (MosquittoBroker broker = MosquittoBroker.builder()
 			.acl("topic readwrite in/#", "topic readwrite out")
-			.start(); ChildProcess child = application(scenario, broker.url(), store).fork(SmallHeap.jvm())) {
+			.start();
+				ChildProcess child = application(scenario, broker.url(), store).mqtt("preset=" + preset)
+					.fork(SmallHeap.jvm())) {
 			assertThat(child.ask(scenario)).isEqualTo("passed");
 		}
 	}
@@ -156,7 +160,9 @@ class ApplicationMemoryTests {
 			all.forEach((engine) -> engine.template().publish("out", "").join());
 			this.gate.complete(null);
 			await().until(() -> this.calls.get() + all.stream()
-				.mapToLong((engine) -> engine.router().statistics().shedCount(RouterStatistics.Shed.LANE_FULL))
+				.map((engine) -> engine.router().statistics())
+				.mapToLong((counts) -> counts.shedCount(RouterStatistics.Shed.LANE_FULL)
+						+ counts.shedCount(RouterStatistics.Shed.INBOX_QUEUE_FULL))
 				.sum() == 60L * all.size());
 			assertThat(all.stream().mapToLong((engine) -> engine.settings().publish().bufferMemory().evenPart()).sum())
 				.isLessThanOrEqualTo(16 << 20);

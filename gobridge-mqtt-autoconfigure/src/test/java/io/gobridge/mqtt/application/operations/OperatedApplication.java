@@ -45,8 +45,8 @@ final class OperatedApplication implements AutoCloseable {
 			.properties("server.shutdown=immediate", "spring.application.name=operated",
 					"spring.autoconfigure.exclude=" + DataSourceAutoConfiguration.class.getName(),
 					"management.endpoints.web.exposure.include=mqtt,mqttdeadletters", "gobridge.mqtt.url=" + url,
-					"gobridge.mqtt.store.path=" + store, "gobridge.mqtt.reconnect.initial-delay=50ms",
-					"gobridge.mqtt.reconnect.max-delay=200ms")
+					"gobridge.mqtt.preset=none", "gobridge.mqtt.store.path=" + store,
+					"gobridge.mqtt.reconnect.initial-delay=50ms", "gobridge.mqtt.reconnect.max-delay=200ms")
 			.properties(properties)
 			.beans(this::registerRoute)
 			.beans(beans)

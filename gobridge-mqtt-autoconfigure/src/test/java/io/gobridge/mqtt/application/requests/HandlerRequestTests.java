@@ -130,7 +130,7 @@ class HandlerRequestTests {
 				.singleElement()
 				.asString()
 				.contains("gobridge.mqtt.preset=resilient", "gobridge.mqtt.sessions.asking.url");
-		});
+		}, "gobridge.mqtt.preset=none");
 	}
 
 	@ParameterizedTest

@@ -123,7 +123,7 @@ class ReturnValueTests {
 
 	private static ConfigurableApplicationContext application(Path store, Class<?> handlers, String... keys) {
 		return TestApplication.of(JacksonAutoConfiguration.class, TestApplication.Starter.class, handlers)
-			.mqtt("client-id=" + UUID.randomUUID(), "store.path=" + store, "dead-letter.store=embedded",
+			.mqtt("preset=none", "client-id=" + UUID.randomUUID(), "store.path=" + store, "dead-letter.store=embedded",
 					"route.retry.initial-interval=1ms", "route.retry-later.initial-interval=1ms",
 					"shutdown.drain-timeout=2s", "reconnect.initial-delay=10ms", "reconnect.max-delay=50ms")
 			.mqtt(keys)
@@ -426,7 +426,8 @@ class ReturnValueTests {
 					.build()));
 		try {
 			until(() -> received("out/" + this.id).size() > 100);
-			until(() -> context.getBean(SessionEngines.class).get("default").router().backlog() > 0);
+			assertThat(context.getBean(SessionEngines.class).get("default").router().snapshot().unsettled())
+				.isPositive();
 		}
 		finally {
 			end.complete(null);

@@ -70,16 +70,17 @@ class EmqxWarningTests {
 			"1000, 40, 4 % used (40 of 1000)" })
 	void reportsGiveTheBrokersWindow(int maxInflight, int messages, String expected, CapturedOutput output) {
 		this.emqx.maxInflight(maxInflight);
-		runner("a").withPropertyValues("gobridge.mqtt.session.receive-maximum=60000").run((context) -> {
-			awaitActive(context);
-			this.emqx.connection()
-				.send(IntStream.rangeClosed(1, messages)
-					.mapToObj((id) -> Packets.publish("a").qos(1, id).payload("x").build())
-					.toArray(byte[][]::new));
-			await().until(() -> output.getAll().contains("% used"));
-			context.getBean(Handler.class).released.countDown();
-			assertThat(output).contains(expected);
-		});
+		runner("a").withPropertyValues("gobridge.mqtt.preset=none", "gobridge.mqtt.session.receive-maximum=60000")
+			.run((context) -> {
+				awaitActive(context);
+				this.emqx.connection()
+					.send(IntStream.rangeClosed(1, messages)
+						.mapToObj((id) -> Packets.publish("a").qos(1, id).payload("x").build())
+						.toArray(byte[][]::new));
+				await().until(() -> output.getAll().contains("% used"));
+				context.getBean(Handler.class).released.countDown();
+				assertThat(output).contains(expected);
+			});
 	}
 
 	@ParameterizedTest

@@ -435,7 +435,7 @@ class StoreImportTests {
 							: MqttFailureDecision.DEAD_LETTER)
 			.withPropertyValues("spring.application.name=" + name, session + "url=" + broker.url(),
 					session + "client-id=" + this.id, "gobridge.mqtt.store.path=" + this.folder,
-					"gobridge.mqtt.preset=resilient", "gobridge.mqtt.ledger.store=" + store,
+					"gobridge.mqtt.preset=none", "gobridge.mqtt.ledger.store=" + store,
 					"gobridge.mqtt.dead-letter.store=" + store, "gobridge.mqtt.publish.outbox.store=" + store,
 					"gobridge.mqtt.jdbc.initialize-schema=never",
 					"gobridge.mqtt.route.retry-later.initial-interval=1h");
