@@ -96,7 +96,11 @@ final class Child {
 	}
 
 	void awaitSuccess() {
-		assertThat(this.process.onExit()).succeedsWithin(PATIENCE);
+		awaitSuccess(PATIENCE);
+	}
+
+	void awaitSuccess(Duration patience) {
+		assertThat(this.process.onExit()).succeedsWithin(patience);
 		assertThat(this.process.exitValue()).withFailMessage(this::log).isZero();
 	}
 

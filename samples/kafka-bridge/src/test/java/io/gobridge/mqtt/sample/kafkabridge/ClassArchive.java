@@ -4,6 +4,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,6 +24,9 @@ final class ClassArchive {
 	private static final List<Path> LISTS = new CopyOnWriteArrayList<>();
 
 	private static final AtomicBoolean BEGUN = new AtomicBoolean();
+
+	/** The dump has one thread, which competes with all running children. */
+	private static final Duration PATIENCE = Duration.ofMinutes(30);
 
 	private static volatile boolean ready;
 
@@ -60,7 +64,7 @@ final class ClassArchive {
 		Path all = Files.write(Files.createDirectories(FILE.getParent()).resolve("classes.txt"), classes);
 		new Child(FILE.resolveSibling("dump.log"), List.of(Child.JAVA, "-Xshare:dump", "-Xmx512m", "-XX:+UseSerialGC",
 				"-XX:SharedClassListFile=" + all, "-XX:SharedArchiveFile=" + FILE, "-cp", classPath(true)))
-			.awaitSuccess();
+			.awaitSuccess(PATIENCE);
 		ready = true;
 	}
 
