@@ -63,6 +63,7 @@ public final class OutboxBroker {
 		this.schema = schema;
 		this.outbox = outbox;
 		this.rule = rule;
+		this.admitted = rule.takesAnyOutbox();
 	}
 
 	/**

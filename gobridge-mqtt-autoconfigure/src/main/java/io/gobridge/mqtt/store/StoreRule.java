@@ -146,8 +146,12 @@ public final class StoreRule {
 
 	/** Whether the session may send an outbox of that broker, whatever waits in it. */
 	public boolean maySend(BrokerName recorded) {
-		return this.broker.isSameBroker(recorded) || this.provided || imports(application())
-				|| recorded.equals(this.released);
+		return this.broker.isSameBroker(recorded) || takesAnyOutbox() || recorded.equals(this.released);
+	}
+
+	/** Whether the session may send its outbox, whichever broker that has recorded. */
+	public boolean takesAnyOutbox() {
+		return this.provided || imports(application());
 	}
 
 	/** Records that the outbox follows the inbox, which is leaving another broker. */
