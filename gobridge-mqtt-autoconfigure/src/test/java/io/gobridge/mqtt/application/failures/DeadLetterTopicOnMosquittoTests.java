@@ -46,8 +46,10 @@ class DeadLetterTopicOnMosquittoTests {
 	private void run(MosquittoBroker broker, PacketTap tap, Body body) {
 		TestApplication.runner(JacksonAutoConfiguration.class)
 			.withPropertyValues("gobridge.mqtt.url=" + tap.url(), "gobridge.mqtt.client-id=me",
-					"gobridge.mqtt.store.path=" + this.folder, "gobridge.mqtt.dead-letter.store=topic",
-					"gobridge.mqtt.dead-letter.topic=dead", "gobridge.mqtt.route.retry.max-retries=0")
+					// A PUBACK then shows that its message has come to an end.
+					"gobridge.mqtt.preset=none", "gobridge.mqtt.store.path=" + this.folder,
+					"gobridge.mqtt.dead-letter.store=topic", "gobridge.mqtt.dead-letter.topic=dead",
+					"gobridge.mqtt.route.retry.max-retries=0")
 			.withBean(Handlers.class)
 			.run((context) -> {
 				assertThat(context).hasNotFailed();
