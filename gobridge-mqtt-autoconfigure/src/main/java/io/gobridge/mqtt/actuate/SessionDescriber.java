@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import io.gobridge.mqtt.outbox.Outbox;
 import io.gobridge.mqtt.outbox.OutboxStatistics;
 import io.gobridge.mqtt.pause.OperatorPauses;
 import io.gobridge.mqtt.reconcile.Orphan;
@@ -15,7 +16,6 @@ import io.gobridge.mqtt.reconcile.SubscriptionStatus;
 import io.gobridge.mqtt.retire.RetirementStatus;
 import io.gobridge.mqtt.retire.StoredWork;
 import io.gobridge.mqtt.route.MqttRouteSnapshot;
-import io.gobridge.mqtt.route.payload.RouteWarnings;
 import io.gobridge.mqtt.route.transaction.TransactionSharing;
 import io.gobridge.mqtt.router.dispatch.BlamedCause;
 import io.gobridge.mqtt.router.dispatch.FailureCause;
@@ -40,6 +40,8 @@ import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SessionSnapshot;
 import io.gobridge.mqtt.topology.TopologyStatus;
 import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.health.contributor.Status;
 
 /**
  * Describes a session from its snapshots.
@@ -156,13 +158,10 @@ record SessionDescriber(ReconcileJournal journal, SessionClock clock, MessageDes
 				held.stream().map(SessionDescriber::describe).toList(), describe(parts.pauses().status(route.id())),
 				describe(parts.sharingSuspension(route.id())), (traffic != null) ? traffic.lastReceivedAt() : null,
 				blamed.stream().map(SessionDescriber::describe).toList(),
-				parts.warnings(route.id()).stream().map(SessionDescriber::describe).toList());
+				List.of());
 	}
 
-	private static SessionDescription.Warning describe(RouteWarnings.Warning warning) {
-		return new SessionDescription.Warning(warning.guess().name(), warning.place().source().name(),
-				warning.place().property(), warning.problem(), warning.remedy());
-	}
+
 
 	private static SessionDescription.Blame describe(BlamedCause blamed) {
 		return new SessionDescription.Blame(describe(blamed.cause()), blamed.since(), blamed.lastSeen());

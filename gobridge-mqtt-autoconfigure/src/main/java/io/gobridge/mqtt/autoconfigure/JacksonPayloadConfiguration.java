@@ -1,6 +1,9 @@
 package io.gobridge.mqtt.autoconfigure;
 
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import io.gobridge.mqtt.engine.MqttConfigurationException;
@@ -17,8 +20,10 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 
 /**
  * JSON and CBOR payloads with Jackson 3 and the application's mapper: the configured one,
@@ -35,9 +40,15 @@ class JacksonPayloadConfiguration {
 	@Bean
 	@ConditionalOnMissingBean
 	PayloadCodec mqttPayloadCodec(ListableBeanFactory beanFactory, ObjectProvider<JsonMapper> mapper,
-			ObjectProvider<CborPayloadFormat> cbor, MqttProperties properties) {
+			ObjectProvider<CborPayloadFormat> cbor, MqttProperties properties, Environment environment) {
 		JsonMapper json = mapper(beanFactory, mapper, properties.getJsonMapper());
-		return new PayloadCodec(new JsonPayloadFormat(json, cbor.getIfAvailable()), new JsonPayloadWriter(json));
+		return new PayloadCodec(new JsonPayloadFormat(json, cbor.getIfAvailable(), configured(environment)), new JsonPayloadWriter(json));
+	}
+
+	private static Predicate<String> configured(Environment environment) {
+		Binder binder = Binder.get(environment);
+		Map<String, Boolean> known = new ConcurrentHashMap<>();
+		return (name) -> known.computeIfAbsent(name, (key) -> binder.bind("spring.jackson." + key, String.class).isBound());
 	}
 
 	private static JsonMapper mapper(ListableBeanFactory beanFactory, ObjectProvider<JsonMapper> mapper,
@@ -70,8 +81,8 @@ class JacksonPayloadConfiguration {
 	static class Cbor {
 
 		@Bean
-		CborPayloadFormat mqttCborPayloadFormat(ObjectProvider<CBORMapper> mapper) {
-			return new CborPayloadFormat(mapper.getIfUnique(CBORMapper::new));
+		CborPayloadFormat mqttCborPayloadFormat(ObjectProvider<CBORMapper> mapper, Environment environment) {
+			return new CborPayloadFormat(mapper.getIfUnique(CBORMapper::new), configured(environment));
 		}
 
 	}

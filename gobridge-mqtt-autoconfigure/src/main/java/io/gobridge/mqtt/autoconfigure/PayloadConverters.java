@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.TimeZone;
 
 import io.gobridge.mqtt.route.PayloadFormat;
 import io.gobridge.mqtt.route.payload.RouteConversionService;
@@ -25,6 +25,7 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.core.convert.ConversionService;
@@ -33,7 +34,7 @@ import org.springframework.core.convert.converter.Converter;
 import org.springframework.core.convert.converter.ConverterFactory;
 import org.springframework.core.convert.converter.GenericConverter;
 import org.springframework.core.convert.support.GenericConversionService;
-import org.springframework.format.Parser;
+import org.springframework.core.env.Environment;
 import org.springframework.format.support.FormattingConversionService;
 import org.springframework.messaging.converter.CompositeMessageConverter;
 import org.springframework.messaging.converter.MessageConverter;
@@ -81,16 +82,11 @@ record PayloadConverters(List<MessageConverter> ofApplication, @Nullable Payload
 		ConversionService defaults = ApplicationConversionService.getSharedInstance();
 		return new RouteConversionService(Objects.requireNonNullElse(beanFactory.getConversionService(), defaults),
 				defaults, () -> serviceOfBeans(new ConverterBeanFactory(beanFactory)),
-				() -> serviceOfBeans(beanFactory), (converter) -> findBeanName(beanFactory, converter));
-	}
-
-	private static @Nullable String findBeanName(ListableBeanFactory beanFactory, Object converter) {
-		return Stream.of(Converter.class, ConverterFactory.class, GenericConverter.class, Parser.class)
-			.filter((kind) -> kind.isInstance(converter))
-			.flatMap((kind) -> Stream.of(beanFactory.getBeanNamesForType(kind, false, false)))
-			.filter((name) -> beanFactory.getBean(name) == converter)
-			.findFirst()
-			.orElse(null);
+				() -> serviceOfBeans(beanFactory),
+				Binder.get(beanFactory.getBean(Environment.class))
+					.bind("spring.jackson.time-zone", TimeZone.class)
+					.map(TimeZone::toZoneId)
+					.orElse(null));
 	}
 
 	private static ConversionService serviceOfBeans(ListableBeanFactory beanFactory) {

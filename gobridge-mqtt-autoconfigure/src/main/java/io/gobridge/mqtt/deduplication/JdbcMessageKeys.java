@@ -139,14 +139,14 @@ final class JdbcMessageKeys implements MessageKeys {
 	 */
 	private List<StoredKey> candidates(Key key, List<DeduplicationKeys> kinds) {
 		List<Alias> names = new ArrayList<>();
-		names.add(new Alias(key.value(), key.series(), false));
+		names.add(new Alias(key.value(), key.series(), key.text(), false));
 		names.addAll(key.aliases());
 		List<StoredKey> candidates = new ArrayList<>();
 		for (Alias name : names) {
 			byte[] digest = Key.digest(this.application, name.value());
 			for (DeduplicationKeys kind : kinds) {
 				byte[] value = (kind == DeduplicationKeys.SORTED)
-						? this.sorted.key(digest, name.series(), KeyNumbers.in(key.text())) : digest;
+						? this.sorted.key(digest, name.series(), KeyNumbers.in(name.text())) : digest;
 				candidates.add(new StoredKey(value, key.payload(), kind, name.ambiguous()));
 			}
 		}

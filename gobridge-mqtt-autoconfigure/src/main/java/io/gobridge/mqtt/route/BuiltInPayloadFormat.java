@@ -2,7 +2,7 @@ package io.gobridge.mqtt.route;
 
 import java.lang.reflect.Type;
 
-import io.gobridge.mqtt.route.payload.RouteWarnings;
+import io.gobridge.mqtt.route.payload.Reinterpreted;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,20 +13,26 @@ import org.jspecify.annotations.Nullable;
 public interface BuiltInPayloadFormat extends PayloadFormat {
 
 	/**
-	 * Creates a decoder that warns when it has to guess what a value means.
+	 * Creates a decoder whose values may be {@link Reinterpreted}.
 	 * @param type the type to read, without type variables
-	 * @param warnings receives the route's warnings
+	 * @param owner names the route in log messages
 	 * @return a decoder that reads payloads as this type
 	 */
-	Decoder decoder(Type type, RouteWarnings warnings);
+	Decoder decoder(Type type, String owner);
 
 	/**
-	 * Whether a payload was refused for its size or depth, in which case no other way of
-	 * decoding it may be tried.
-	 * @param failure the exception of a decoder
-	 * @return whether a limit was exceeded
+	 * Looks for a deserializer of another library that a type names, and Jackson ignores.
+	 * @param type the type to read, without type variables
+	 * @return the cause and its remedy, or {@code null} if there is none
 	 */
-	boolean exceedsLimit(Exception failure);
+	@Nullable String findIgnoredDeserializer(Type type);
+
+	/**
+	 * Whether a payload is well-formed, but as a whole of another kind than its type needs.
+	 * @param failure the exception of a decoder
+	 * @return whether a converter from text may read the payload instead
+	 */
+	boolean hasOtherShape(@Nullable Exception failure);
 
 	/**
 	 * Whether the description of a failure holds nothing of the payload, not even the

@@ -3,7 +3,6 @@ package io.gobridge.mqtt.route;
 import java.lang.reflect.Type;
 
 import io.gobridge.mqtt.route.payload.PayloadDecoder;
-import io.gobridge.mqtt.route.payload.RouteWarnings;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,11 +12,14 @@ final class FormatDecoder implements PayloadDecoder {
 
 	private final PayloadFormat format;
 
+	private final boolean json;
+
 	private final PayloadFormat.Decoder decoder;
 
-	FormatDecoder(PayloadFormat format, Type type, RouteWarnings warnings) {
+	FormatDecoder(PayloadFormat format, Type type, String owner) {
 		this.format = format;
-		this.decoder = (format instanceof BuiltInPayloadFormat json) ? json.decoder(type, warnings)
+		this.json = format instanceof BuiltInPayloadFormat && format.accepts("application/json");
+		this.decoder = (format instanceof BuiltInPayloadFormat jackson) ? jackson.decoder(type, owner)
 				: format.decoder(type);
 	}
 
@@ -43,12 +45,12 @@ final class FormatDecoder implements PayloadDecoder {
 
 	@Override
 	public boolean isJson() {
-		return this.format instanceof BuiltInPayloadFormat && this.format.accepts("application/json");
+		return this.json;
 	}
 
 	@Override
-	public boolean exceedsLimit(Exception failure) {
-		return this.format instanceof BuiltInPayloadFormat json && json.exceedsLimit(failure);
+	public boolean hasOtherShape(@Nullable Exception failure) {
+		return this.format instanceof BuiltInPayloadFormat json && json.hasOtherShape(failure);
 	}
 
 }

@@ -12,9 +12,8 @@ import io.gobridge.mqtt.route.method.EarlyAcknowledgment;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.KotlinDefaults;
 import io.gobridge.mqtt.route.method.ValidationRequest;
-import io.gobridge.mqtt.route.payload.Place;
+import io.gobridge.mqtt.route.payload.RefusedValueException;
 import io.gobridge.mqtt.route.payload.RouteContent;
-import io.gobridge.mqtt.route.payload.TextGuessDetector;
 import io.gobridge.mqtt.runtime.ValueFreeText;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +61,7 @@ final class HandlerArguments {
 			boolean beanValidation) {
 		this.ackMode = ackMode;
 		this.settings = settings;
-		this.namedValues = new NamedValueArguments(settings.conversionService(), templates, content.warnings());
+		this.namedValues = new NamedValueArguments(settings.conversionService(), templates);
 		this.payloads = new PayloadArguments(settings, beanValidation, content);
 		this.beanValidation = beanValidation;
 	}
@@ -185,24 +184,17 @@ final class HandlerArguments {
 		boolean defaulted = KotlinDefaults.hasDefault(parameter)
 				&& ValueConstants.DEFAULT_NONE.equals(annotation.defaultValue());
 		TypeDescriptor target = new TypeDescriptor(parameter);
-		TextGuessDetector watch = MqttMessageHeaders.isReserved(name) ? null
-				: this.namedValues.watch(Place.Source.USER_PROPERTY, name);
 		return (invocation) -> {
 			Message<byte[]> message = invocation.message();
 			if (defaulted && message.getHeaders().get(name) == null) {
 				return null;
 			}
 			try {
-				Object value = convertElements(resolver.resolveArgument(parameter, message), target);
-				if (watch != null) {
-					watch.checkEach(message.getHeaders().get(name), value, target);
-				}
-				return value;
+				return convertElements(resolver.resolveArgument(parameter, message), target);
 			}
 			catch (Exception ex) {
 				// Spring's exceptions quote the values of headers here.
-				throw ValueFreeText.mark(new MqttConversionException("The header '" + name
-						+ "' is missing or cannot be converted to " + parameter.getParameterType().getTypeName(), ex));
+				throw ValueFreeText.mark(new MqttConversionException(RefusedValueException.appendTo("The header '" + name + "' is missing or cannot be converted to " + parameter.getParameterType().getTypeName(), ex), ex));
 			}
 		};
 	}

@@ -12,6 +12,7 @@ import org.springframework.messaging.support.GenericMessage;
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.UserProperties;
+import io.gobridge.mqtt.route.payload.Reinterpreted;
 import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.route.payload.UnreadablePayloadException;
 
@@ -30,6 +31,8 @@ final class HandlerInvocation {
 	private @Nullable MqttDelivery content;
 
 	private @Nullable Message<byte[]> message;
+
+	private @Nullable Reinterpreted reinterpreted;
 
 	HandlerInvocation(MqttDelivery delivery, Acknowledgment acknowledgment, RouteContent route) {
 		this.route = route;
@@ -57,6 +60,18 @@ final class HandlerInvocation {
 			this.content = content;
 		}
 		return content;
+	}
+
+	/** Returns the value of a converted payload, and keeps its other readings for a key. */
+	@Nullable Object keep(@Nullable Object converted) {
+		if (converted instanceof Reinterpreted readings) {
+			this.reinterpreted = readings;
+		}
+		return Reinterpreted.unwrap(converted);
+	}
+
+	@Nullable Reinterpreted reinterpreted() {
+		return this.reinterpreted;
 	}
 
 	Acknowledgment acknowledgment() {

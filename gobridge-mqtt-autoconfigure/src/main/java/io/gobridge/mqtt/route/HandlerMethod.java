@@ -221,7 +221,7 @@ final class HandlerMethod {
 		HandlerInvocation invocation = given;
 		@Nullable Object[] values = new @Nullable Object[this.arguments.length];
 		for (int i = 0; i < values.length; i++) {
-			if (this.arguments[i] instanceof HandlerArgument.OfDelivery argument) {
+			if (given == null && this.arguments[i] instanceof HandlerArgument.OfDelivery argument) {
 				values[i] = argument.resolve(delivery);
 				continue;
 			}

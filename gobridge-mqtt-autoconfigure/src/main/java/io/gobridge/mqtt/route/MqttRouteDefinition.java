@@ -73,7 +73,7 @@ public final class MqttRouteDefinition {
 			return new MqttRouteDefinition(this.origin, this.templates, this.order, this.handler, null,
 					new HandlerReference(this.origin));
 		}
-		MqttRouteDefinitionBuilder origin = this.origin.withoutWarnings();
+		MqttRouteDefinitionBuilder origin = this.origin;
 		HandlerReference own = new HandlerReference(origin);
 		MqttRouteDefinition unbound = new MqttRouteDefinition(origin, this.templates, this.order, this.handler, source,
 				own);

@@ -12,7 +12,6 @@ import io.gobridge.mqtt.route.payload.ContentEncoding;
 import io.gobridge.mqtt.route.payload.ContentTypes;
 import io.gobridge.mqtt.route.payload.PayloadRemedies;
 import io.gobridge.mqtt.route.payload.RouteContent;
-import io.gobridge.mqtt.route.payload.RouteWarnings;
 import io.gobridge.mqtt.runtime.Garbling;
 import io.gobridge.mqtt.topic.RetainHandling;
 import io.gobridge.mqtt.topic.TopicFilter;
@@ -114,24 +113,11 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 	/** The topics of earlier versions, which the handler has to be able to read. */
 	List<TopicTemplate> dropped = List.of();
 
-	/** Shared by the definition and its handler, which may be created first. */
-	private RouteWarnings warnings;
-
 	MqttRouteDefinitionBuilder(String id) {
 		this.id = id;
-		this.warnings = newWarnings();
-	}
+		}
 
-	private RouteWarnings newWarnings() {
-		return new RouteWarnings("MQTT route '" + this.id + "'");
-	}
 
-	/** Returns a copy for a new handler, which has guessed nothing yet. */
-	MqttRouteDefinitionBuilder withoutWarnings() {
-		MqttRouteDefinitionBuilder copy = copy();
-		copy.warnings = newWarnings();
-		return copy;
-	}
 
 	/**
 	 * Adds topic filters or templates.
@@ -286,7 +272,7 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 		int total = (this.maxInflatedSize != null) ? this.maxInflatedSize : RouteContent.LEAST_INFLATED_SIZE;
 		int size = (this.maxInflatedSize != null) ? total : Math.max(total, this.maxPayloadSize);
 		return new RouteContent(this.contentType, this.contentEncoding, size, total, new PayloadRemedies(this.id), true,
-				this.warnings);
+				"MQTT route '" + this.id + "'");
 	}
 
 	/**

@@ -6,9 +6,7 @@ import java.util.function.UnaryOperator;
 
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.KotlinDefaults;
-import io.gobridge.mqtt.route.payload.Place;
-import io.gobridge.mqtt.route.payload.RouteWarnings;
-import io.gobridge.mqtt.route.payload.TextGuessDetector;
+import io.gobridge.mqtt.route.payload.RefusedValueException;
 import io.gobridge.mqtt.runtime.ValueFreeText;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +19,7 @@ import org.springframework.core.convert.TypeDescriptor;
 /**
  * Creates arguments from topic variables and user properties.
  */
-record NamedValueArguments(ConversionService conversionService, RouteTemplates templates, RouteWarnings warnings) {
+record NamedValueArguments(ConversionService conversionService, RouteTemplates templates) {
 
 	private static final TypeDescriptor STRING = TypeDescriptor.valueOf(String.class);
 
@@ -54,7 +52,7 @@ record NamedValueArguments(ConversionService conversionService, RouteTemplates t
 					"Make the parameter Optional or @Nullable.");
 		}
 		// Topics are logged anyway, so their parts may be too.
-		Conversion conversion = conversion(parameter, !parameter.isOptional(), watch(Place.Source.TOPIC_VARIABLE, name),
+		Conversion conversion = conversion(parameter, !parameter.isOptional(), 
 				(value) -> "topic variable '" + name + "' is " + TopicNames.printable(value) + ", which");
 		return HandlerArgument.of((delivery) -> conversion.apply(this.templates.variable(delivery.topic(), indexes)));
 	}
@@ -84,7 +82,7 @@ record NamedValueArguments(ConversionService conversionService, RouteTemplates t
 					"Declare a List<String>, which gets all, or one value.");
 		}
 		boolean required = annotation.required() && !parameter.isOptional();
-		Conversion conversion = conversion(parameter, required, watch(Place.Source.USER_PROPERTY, name),
+		Conversion conversion = conversion(parameter, required, 
 				(value) -> "user property '" + name + "'" + (value.isBlank() ? " is empty, and" : ""));
 		if (!annotation.required() && parameter.getParameterType().isPrimitive()
 				&& !KotlinDefaults.hasDefault(parameter)) {
@@ -101,11 +99,7 @@ record NamedValueArguments(ConversionService conversionService, RouteTemplates t
 		});
 	}
 
-	TextGuessDetector watch(Place.Source source, String name) {
-		return new TextGuessDetector(this.conversionService, this.warnings, new Place(source, name));
-	}
-
-	private Conversion conversion(MethodParameter parameter, boolean required, TextGuessDetector watch,
+	private Conversion conversion(MethodParameter parameter, boolean required, 
 			UnaryOperator<String> what) {
 		MethodParameter nested = parameter.nestedIfOptional();
 		TypeDescriptor target = new TypeDescriptor(nested);
@@ -126,7 +120,7 @@ record NamedValueArguments(ConversionService conversionService, RouteTemplates t
 				// Spring's converters make null of empty text.
 				Object converted = this.conversionService.convert(value, STRING, target);
 				if (converted != null || !required) {
-					watch.check(value, converted, target);
+					
 					return converted;
 				}
 			}
@@ -134,7 +128,7 @@ record NamedValueArguments(ConversionService conversionService, RouteTemplates t
 				failure = ex;
 			}
 			throw ValueFreeText.mark(new MqttConversionException(
-					"The " + what.apply(value) + " cannot be converted to " + target, failure));
+					RefusedValueException.appendTo("The " + what.apply(value) + " cannot be converted to " + target, failure), failure));
 		};
 		return (nested == parameter) ? conversion : (value) -> Optional.ofNullable(conversion.apply(value));
 	}

@@ -17,6 +17,7 @@ import io.gobridge.mqtt.route.payload.ClientMessages;
 import io.gobridge.mqtt.route.payload.ContentTypes;
 import io.gobridge.mqtt.route.payload.PayloadConversion;
 import io.gobridge.mqtt.route.payload.PayloadText;
+import io.gobridge.mqtt.route.payload.Reinterpreted;
 import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.route.payload.UnreadablePayloadException;
 import io.gobridge.mqtt.runtime.ValueFreeText;
@@ -138,7 +139,7 @@ record PayloadArguments(HandlerMethodSettings settings, boolean beanValidation, 
 			logger.warn(
 					"{} takes {}, a class of another MQTT client, which the starter cannot fill. Take MqttDelivery "
 							+ "instead: it has the payload, topic, QoS and properties",
-					this.route.warnings().owner(), raw.getName());
+					this.route.owner(), raw.getName());
 		}
 		PayloadFormat format = this.settings.format();
 		if (format == null && this.settings.converters().isEmpty() && !PayloadConversion.isScalar(raw)) {
@@ -148,12 +149,19 @@ record PayloadArguments(HandlerMethodSettings settings, boolean beanValidation, 
 					"Add spring-boot-starter-jackson, define a MessageConverter, or take byte[] or String.");
 		}
 		PayloadConversion conversion = conversion(target, this.settings.converters(), nullable);
-		if (this.settings.converters().isEmpty()) {
-			HandlerArgument.OfDelivery converted = (delivery) -> convert(conversion, delivery, null);
-			return (format == null || format instanceof BuiltInPayloadFormat) ? ofSharedContent(converted)
-					: ofContent(converted);
+		if (!this.settings.converters().isEmpty()) {
+			return (invocation) -> invocation.keep(convert(conversion, invocation.content(), invocation.message()));
 		}
-		return (invocation) -> convert(conversion, invocation.content(), invocation.message());
+		if (!(format instanceof BuiltInPayloadFormat jackson)) {
+			HandlerArgument.OfDelivery converted = (delivery) -> convert(conversion, delivery, null);
+			return (format == null) ? ofSharedContent(converted) : ofContent(converted);
+		}
+		String ignored = jackson.findIgnoredDeserializer(target.type());
+		if (ignored != null) {
+			throw new InvalidHandlerException(ignored, "Name a deserializer of Jackson 3, or add the converter.");
+		}
+		Jackson argument = new Jackson(conversion);
+		return this.route.changesNothing() ? argument : argument::resolve;
 	}
 
 	private HandlerArgument ofContent(HandlerArgument.OfDelivery argument) {
@@ -183,7 +191,7 @@ record PayloadArguments(HandlerMethodSettings settings, boolean beanValidation, 
 	}
 
 	private @Nullable FormatDecoder decoder(@Nullable PayloadFormat format, PayloadConversion.Target target) {
-		return (format != null) ? new FormatDecoder(format, target.type(), this.route.warnings()) : null;
+		return (format != null) ? new FormatDecoder(format, target.type(), this.route.owner()) : null;
 	}
 
 	/** As text, the CBOR for "ON" would be "bON". */
@@ -276,6 +284,21 @@ record PayloadArguments(HandlerMethodSettings settings, boolean beanValidation, 
 	private static HandlerArgument optional(HandlerArgument argument) {
 		return (invocation) -> (invocation.content().payload().length > 0)
 				? Optional.ofNullable(argument.resolve(invocation)) : Optional.empty();
+	}
+
+	/** An argument that Jackson reads. It exposes no array, and so shares the payload. */
+	private record Jackson(PayloadConversion conversion) implements HandlerArgument.OfDelivery {
+
+		@Override
+		public @Nullable Object resolve(MqttDelivery delivery) {
+			return Reinterpreted.unwrap(convert(this.conversion, CallDelivery.shared(delivery), null));
+		}
+
+		@Override
+		public @Nullable Object resolve(HandlerInvocation invocation) {
+			return invocation.keep(convert(this.conversion, CallDelivery.shared(invocation.content()), null));
+		}
+
 	}
 
 }

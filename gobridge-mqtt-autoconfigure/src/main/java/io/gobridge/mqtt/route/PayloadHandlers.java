@@ -13,9 +13,8 @@ import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.Settled;
-import io.gobridge.mqtt.route.payload.Place;
+import io.gobridge.mqtt.route.payload.RefusedValueException;
 import io.gobridge.mqtt.route.payload.RouteContent;
-import io.gobridge.mqtt.route.payload.TextGuessDetector;
 import io.gobridge.mqtt.runtime.ValueFreeText;
 import io.gobridge.mqtt.topic.TopicNames;
 import io.gobridge.mqtt.topic.TopicTemplate;
@@ -26,7 +25,6 @@ import org.slf4j.LoggerFactory;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.convert.ConversionException;
 import org.springframework.core.convert.ConversionService;
-import org.springframework.core.convert.TypeDescriptor;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -216,9 +214,6 @@ final class PayloadHandlers<T> {
 				ConversionService service = PayloadHandlers.this.settings.get().conversionService();
 				V converted = service.convert(value, type);
 				if (converted != null) {
-					new TextGuessDetector(service, PayloadHandlers.this.content.warnings(),
-							new Place(Place.Source.TOPIC_VARIABLE, name))
-						.check(value, converted, TypeDescriptor.valueOf(type));
 					return converted;
 				}
 			}
@@ -230,8 +225,7 @@ final class PayloadHandlers<T> {
 
 		private static MqttConversionException failure(String name, String value, Class<?> type,
 				@Nullable ConversionException ex) {
-			return ValueFreeText.mark(new MqttConversionException("The topic variable '" + name + "' is "
-					+ TopicNames.printable(value) + ", which cannot be converted to " + type.getTypeName(), ex));
+			return ValueFreeText.mark(new MqttConversionException(RefusedValueException.appendTo("The topic variable '" + name + "' is " + TopicNames.printable(value) + ", which cannot be converted to " + type.getTypeName(), ex), ex));
 		}
 
 	}

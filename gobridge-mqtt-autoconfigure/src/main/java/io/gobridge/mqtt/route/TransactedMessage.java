@@ -14,9 +14,11 @@ import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.route.key.KeyExpression;
 import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.route.method.Settled;
+import io.gobridge.mqtt.route.payload.Reinterpreted;
 import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.route.result.ReturnValues;
 import io.gobridge.mqtt.route.result.StreamedReplies;
+
 import io.gobridge.mqtt.runtime.Futures;
 import org.jspecify.annotations.Nullable;
 
@@ -41,16 +43,19 @@ public final class TransactedMessage {
 		this.early = new EarlySettlement(acknowledgment);
 		HandlerInvocation invocation = new HandlerInvocation(delivery, this.early, route);
 		this.input = handler.prepare(invocation);
-		this.key = (expression != null) ? key(expression, invocation.content(), this.input) : null;
+		this.key = (expression != null) ? key(expression, invocation, this.input) : null;
 	}
 
 	/**
 	 * Computes the de-duplication key from the decompressed content. Compressed copies of
 	 * a message can differ, since gzip has the time of compression in its header.
 	 */
-	private static MessageKeys.Key key(KeyExpression expression, MqttDelivery content, StagedHandler.Input input)
+	private static MessageKeys.Key key(KeyExpression expression, HandlerInvocation invocation, StagedHandler.Input input)
 			throws Exception {
-		return expression.key(content, input.takesPayload() ? input.payload() : content.payload());
+		MqttDelivery content = invocation.content();
+		Reinterpreted readings = invocation.reinterpreted();
+		return (readings != null) ? expression.keyOfReadings(content, readings)
+				: expression.key(content, input.takesPayload() ? input.payload() : content.payload());
 	}
 
 	StagedHandler.Input input() {

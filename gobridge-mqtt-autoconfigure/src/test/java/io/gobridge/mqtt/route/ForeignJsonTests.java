@@ -42,6 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.json.JsonMapper;
@@ -61,6 +62,7 @@ import org.springframework.test.util.ReflectionTestUtils;
 
 import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
@@ -204,41 +206,44 @@ class ForeignJsonTests {
 	}
 
 	@Test
-	void aRouteWarnsOnceOfAnIgnoredNamingStrategy(CapturedOutput output) {
-		assertThat(GuessedValueTests.warnings(output, () -> application.readAll(Wind.class, json(WIND), json(WIND))))
-			.singleElement(InstanceOfAssertFactories.STRING)
-			.contains("MQTT route", "Jackson 2's @JsonNaming on [Wind]", "tools.jackson.databind.annotation")
-			.doesNotContain("12.5");
+	void anIgnoredNamingStrategyNeedsNoWarning(CapturedOutput output) {
+		assertThat(PayloadShapeTests.warnings(output,
+				() -> assertThat(((Wind) application.read(Wind.class, json(WIND))).windSpeed).isEqualTo(12.5)))
+			.isEmpty();
 	}
 
-	@Test
-	void theWarningNamesInheritedAndNestedAnnotationsOfEachLibrary(CapturedOutput output) {
-		assertThat(GuessedValueTests.warnings(output, () -> application.read(Station.class, json(WIND))))
-			.singleElement(InstanceOfAssertFactories.STRING)
-			.contains("Jackson 2's @JsonNaming on [Wind]", "Gson's @SerializedName on [Gust.speed, Power.ON]",
-					"fastjson's @JSONField on [Station.setHeight]", "fastjson 2's @JSONField on [Rain.level]",
-					"Jackson 2's @JsonDeserialize on [Station.next]");
+	@ParameterizedTest
+	@CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+			{"gusts":{"value":[{"wind_speed":12.5}]}}  | Gson's @SerializedName on Gust.speed
+			{"next":{"h":125}}                         | fastjson's @JSONField on Station.setHeight
+			{"event":{"@type":"ForeignJsonTests$Rain","mm":12.5}} | fastjson 2's @JSONField on Rain.level
+			""")
+	void aMemberThatOnlyAnotherLibraryNamesIsRefused(String payload, String annotation) {
+		assertThatExceptionOfType(MqttConversionException.class)
+			.isThrownBy(() -> application.read(Station.class, json(payload)))
+			.withMessageContainingAll(annotation, "tools.jackson.databind.annotation")
+			.withMessageNotContainingAny("12.5", "125");
 	}
 
 	@Test
 	void aClassThatIsAnnotatedForBothJacksonsCausesNoWarning(CapturedOutput output) {
-		assertThat(GuessedValueTests.warnings(output,
+		assertThat(PayloadShapeTests.warnings(output,
 				() -> assertThat(application.read(Both.class, json(WIND))).isEqualTo(new Both(12.5, "roof"))))
 			.isEmpty();
 	}
 
 	@Test
 	void publishingWarnsOnceOfAnIgnoredAnnotation(CapturedOutput output) {
-		this.runner.run((context) -> assertThat(GuessedValueTests.warnings(output, () -> {
+		this.runner.run((context) -> assertThat(PayloadShapeTests.warnings(output, () -> {
 			write(context, List.of(new Gust(1.0)));
 			write(context, new Gust(2.0));
-		})).singleElement(InstanceOfAssertFactories.STRING).contains("Gson's @SerializedName on [Gust.speed]"));
+		})).singleElement(InstanceOfAssertFactories.STRING).contains("Gson's @SerializedName on Gust.speed"));
 	}
 
 	@Test
 	void publishingWarnsOfAnIgnoredAnnotationOnAnEnumConstant(CapturedOutput output) {
 		this.runner.run((context) -> assertThat(write(context, Power.ON)).isEqualTo("\"ON\""));
-		assertThat(output).contains("Gson's @SerializedName on [Power.ON]");
+		assertThat(output).contains("Gson's @SerializedName on Power.ON");
 	}
 
 	private static String write(ApplicationContext context, Object payload) {

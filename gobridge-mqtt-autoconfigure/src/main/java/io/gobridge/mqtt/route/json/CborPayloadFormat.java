@@ -1,15 +1,15 @@
 package io.gobridge.mqtt.route.json;
 
+import java.util.function.Predicate;
+
 import io.gobridge.mqtt.route.payload.ContentTypes;
 import io.gobridge.mqtt.route.payload.TokenLimit;
-import io.gobridge.mqtt.runtime.ClassNames;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.ObjectReader;
 
 /**
- * Reads CBOR with Jackson, with the same warnings and errors as JSON. Refers to no class
+ * Reads CBOR with Jackson, with the same rules and errors as JSON. Refers to no class
  * of Jackson's CBOR module, which is an optional dependency.
  */
 public final class CborPayloadFormat extends JacksonPayloadFormat {
@@ -17,9 +17,10 @@ public final class CborPayloadFormat extends JacksonPayloadFormat {
 	/**
 	 * Creates a format with the CBOR mapper of the application.
 	 * @param mapper reads the payloads; thread-safe
+	 * @param configured whether the application has set a property below {@code spring.jackson}
 	 */
-	public CborPayloadFormat(ObjectMapper mapper) {
-		super(mapper);
+	public CborPayloadFormat(ObjectMapper mapper, Predicate<String> configured) {
+		super(mapper, configured);
 	}
 
 	@Override
@@ -28,17 +29,16 @@ public final class CborPayloadFormat extends JacksonPayloadFormat {
 	}
 
 	@Override
-	@Nullable Object read(CheckingReader checking, byte[] payload) {
-		ObjectReader reader = checking.jackson();
+	@Nullable Object read(PayloadJsonReader rules, byte[] payload) {
+		ObjectReader reader = rules.jackson;
 		int maxDepth = reader.parserFactory().streamReadConstraints().getMaxNestingDepth();
 		TokenLimit.check(payload, () -> reader.createParser(payload), CborTags.check(payload, maxDepth));
-		return checking.read(payload);
+		return rules.read(payload);
 	}
 
 	@Override
 	public String describe(Exception failure) {
-		return (failure instanceof JacksonException jackson) ? JsonFailures.describeCbor(jackson)
-				: ClassNames.ofInstance(failure);
+		return JsonFailures.describe(failure, "CBOR", "the CBOR is corrupt, or it is not CBOR although the content type of the message or its route says so");
 	}
 
 }

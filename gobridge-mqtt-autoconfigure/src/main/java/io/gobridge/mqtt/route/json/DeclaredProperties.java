@@ -2,7 +2,8 @@ package io.gobridge.mqtt.route.json;
 
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ final class DeclaredProperties {
 
 	private final ObjectMapper mapper;
 
-	private final Map<JavaType, Map<String, JavaType>> byOwner = new ConcurrentHashMap<>();
+	private final Map<Class<?>, Set<String>> byOwner = new ConcurrentHashMap<>();
 
 	DeclaredProperties(ObjectMapper mapper) {
 		this.mapper = mapper;
@@ -35,41 +36,33 @@ final class DeclaredProperties {
 	 * @param owner the object that has the property, or its class
 	 */
 	boolean declares(@Nullable Object owner, String name) {
-		if (owner == null) {
-			return false;
-		}
-		Class<?> type = (owner instanceof Class<?> given) ? given : owner.getClass();
-		return typeOf(this.mapper.constructType(type), name) != null;
+		return owner != null && this.byOwner
+			.computeIfAbsent((owner instanceof Class<?> given) ? given : owner.getClass(), this::introspect)
+			.contains(name);
 	}
 
-	/** The type of a property, or {@code null} if its owner does not declare it. */
-	@Nullable JavaType typeOf(JavaType owner, String name) {
-		return this.byOwner.computeIfAbsent(owner, this::introspect).get(name);
-	}
-
-	private Map<String, JavaType> introspect(JavaType owner) {
-		// The map is case-insensitive, because a mapper may be configured to ignore the
-		// case of names.
-		Map<String, JavaType> types = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+	private Set<String> introspect(Class<?> type) {
+		// A mapper may be configured to ignore the case of names.
+		Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+		JavaType owner = this.mapper.constructType(type);
 		DeserializationConfig config = this.mapper.deserializationConfig();
 		ClassIntrospector introspector = config.classIntrospectorInstance().forOperation(config);
 		try {
 			AnnotatedClass annotated = introspector.introspectClassAnnotations(owner);
 			// Add the fields too, in case the owner is a builder: Jackson finds a
 			// builder's properties only through the class that it builds.
-			annotated.fields().forEach((field) -> types.put(field.getName(), field.getType()));
+			annotated.fields().forEach((field) -> names.add(field.getName()));
 			for (BeanPropertyDefinition property : introspector.introspectForDeserialization(owner, annotated)
 				.findProperties()) {
-				types.put(property.getName(), property.getPrimaryType());
-				aliases(config, property)
-					.forEach((alias) -> types.put(alias.getSimpleName(), property.getPrimaryType()));
+				names.add(property.getName());
+				aliases(config, property).forEach((alias) -> names.add(alias.getSimpleName()));
 			}
-			return types;
+			return names;
 		}
 		catch (RuntimeException ex) {
 			// Introspection may fail, since a type with its own deserializer need not be
 			// a valid bean.
-			return types;
+			return names;
 		}
 	}
 

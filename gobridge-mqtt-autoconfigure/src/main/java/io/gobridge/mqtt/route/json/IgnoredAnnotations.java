@@ -3,21 +3,28 @@ package io.gobridge.mqtt.route.json;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
-import java.util.Collection;
-import java.util.HashSet;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
+import io.gobridge.mqtt.route.payload.RefusedValueException;
 import io.gobridge.mqtt.runtime.LogText;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
+
+import org.springframework.beans.BeanUtils;
+import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /** Finds the mapping annotations of other JSON libraries, which Jackson 3 ignores. */
 final class IgnoredAnnotations {
@@ -36,40 +43,84 @@ final class IgnoredAnnotations {
 			"Jackson 2", "com.google.gson.annotations", "Gson", "com.alibaba.fastjson.annotation", "fastjson",
 			"com.alibaba.fastjson2.annotation", "fastjson 2");
 
-	/** The classes and members that have each annotation. */
-	private final Map<String, Set<String>> places = new TreeMap<>();
+	/** The attributes that name a deserializer, as "Annotation.attribute". */
+	private static final Pattern DESERIALIZER = Pattern.compile(
+			"JsonDeserialize\\.(using|\\w+Using|converter|contentConverter)|JsonAdapter\\.value|JSON\\w+\\.deserialize(r|Using)");
+
+	/** The attributes that name a member. */
+	private static final Pattern NAME = Pattern.compile("SerializedName\\.\\w+|JSONField\\.(name|alternateNames)");
+
+	/** Cached, since thousands of routes may share a type. */
+	private static final ClassValue<List<Ignored>> IGNORED = new ClassValue<>() {
+
+		@Override
+		protected List<Ignored> computeValue(Class<?> type) {
+			List<Ignored> found = new ArrayList<>();
+			inspectClass(type, found);
+			return found;
+		}
+
+	};
 
 	private IgnoredAnnotations() {
 	}
 
-	/**
-	 * Describes the ignored annotations on the given classes and their supertypes, or
-	 * returns {@code null} if there are none.
-	 */
-	static @Nullable String describe(Collection<Class<?>> classes) {
-		IgnoredAnnotations found = new IgnoredAnnotations();
-		classes.forEach(found::inspectClass);
-		return found.places.isEmpty() ? null
-				: found.places.entrySet()
-					.stream()
-					.map((entry) -> entry.getKey() + " on " + LogText.some(List.copyOf(entry.getValue())))
-					.collect(Collectors.joining(", ", "Jackson 3 ignores ", ""));
+	/** Describes the ignored annotations of a class, if it has any. */
+	static @Nullable String describe(Class<?> type) {
+		List<String> all = IGNORED.get(type).stream().map(Ignored::toString).distinct().sorted().toList();
+		return all.isEmpty() ? null : "Jackson 3 ignores " + LogText.some(all);
 	}
 
-	private void inspectClass(@Nullable Class<?> type) {
+	static boolean hasDeserializer(Class<?> type) {
+		return IGNORED.get(type).stream().anyMatch((ignored) -> !ignored.values(DESERIALIZER).isEmpty());
+	}
+
+	/** Refuses a class that Jackson would read without a deserializer that it names. */
+	static void checkDeserializers(DeserializationConfig config, BeanDescription bean) {
+		for (Ignored ignored : IGNORED.get(bean.getBeanClass())) {
+			if (!ignored.values(DESERIALIZER).isEmpty() && (ignored.member == null || bean.findProperties()
+				.stream()
+				.anyMatch((property) -> ignored.isOn(property) && property.getPrimaryMember() != null
+						&& config.getAnnotationIntrospector()
+							.findDeserializer(config, property.getPrimaryMember()) == null))) {
+				throw new RefusedValueException("Jackson 3 ignores the deserializer of " + ignored + ". " + REMEDY);
+			}
+		}
+	}
+
+	/** Returns the annotation that names a member of a class, by that name. */
+	static Map<String, String> memberNames(BeanDescription bean) {
+		Map<String, String> names = new HashMap<>();
+		for (Ignored ignored : IGNORED.get(bean.getBeanClass())) {
+			ignored.values(NAME).forEach((name) -> names.put(name.toString(), ignored.toString()));
+			for (Object strategy : ignored.values(Pattern.compile("JsonNaming\\.value"))) {
+				Method translate = ClassUtils.getMethodIfAvailable((Class<?>) strategy, "translate", String.class);
+				if (translate != null && translate.trySetAccessible()) {
+					Object naming = BeanUtils.instantiateClass((Class<?>) strategy);
+					bean.findProperties()
+						.forEach((property) -> names.put(
+								String.valueOf(ReflectionUtils.invokeMethod(translate, naming, property.getName())),
+								ignored.toString()));
+				}
+			}
+		}
+		return names;
+	}
+
+	private static void inspectClass(@Nullable Class<?> type, List<Ignored> found) {
 		if (type == null || type.getPackageName().startsWith("java.")) {
 			return;
 		}
-		inspectClass(type.getSuperclass());
-		Stream.of(type.getInterfaces()).forEach(this::inspectClass);
+		inspectClass(type.getSuperclass(), found);
+		Stream.of(type.getInterfaces()).forEach((each) -> inspectClass(each, found));
 		try {
-			String name = type.getSimpleName();
-			inspect(type, name);
-			Stream.of(type.getDeclaredFields()).forEach((field) -> inspect(field, name + "." + field.getName()));
-			Stream.of(type.getDeclaredMethods())
-				.forEach((method) -> inspectWithParameters(method, name, name + "." + method.getName()));
-			Stream.of(type.getDeclaredConstructors())
-				.forEach((constructor) -> inspectWithParameters(constructor, name, name));
+			inspect(type, type, null, found);
+			Stream.of(type.getDeclaredFields()).forEach((field) -> inspect(field, type, field.getName(), found));
+			Stream.of(type.getDeclaredMethods()).forEach((method) -> inspect(method, type, method.getName(), found));
+			Stream.<Executable[]>of(type.getDeclaredMethods(), type.getDeclaredConstructors())
+				.flatMap(Stream::of)
+				.flatMap((executable) -> Stream.of(executable.getParameters()))
+				.forEach((parameter) -> inspect(parameter, type, parameter.getName(), found));
 		}
 		catch (RuntimeException | LinkageError ex) {
 			// Reflection fails if a member refers to a class that is not on the class
@@ -78,34 +129,57 @@ final class IgnoredAnnotations {
 		}
 	}
 
-	private void inspectWithParameters(Executable executable, String owner, String place) {
-		inspect(executable, place);
-		Stream.of(executable.getParameters())
-			.forEach((parameter) -> inspect(parameter, owner + "." + parameter.getName()));
-	}
-
-	private void inspect(AnnotatedElement element, String place) {
-		Set<Class<?>> annotations = new HashSet<>();
+	private static void inspect(AnnotatedElement element, Class<?> owner, @Nullable String member,
+			List<Ignored> found) {
+		Map<String, Annotation> annotations = new HashMap<>();
 		collect(element, annotations);
-		for (Class<?> annotation : annotations) {
-			String library = LIBRARIES.get(annotation.getPackageName());
-			// Do not report an annotation if Jackson 3's equivalent is there too, as in a
-			// class that is used with both versions.
-			String successor = "tools.jackson.databind.annotation." + annotation.getSimpleName();
-			if (library != null && annotations.stream().map(Class::getName).noneMatch(successor::equals)) {
-				this.places.computeIfAbsent(library + "'s @" + annotation.getSimpleName(), (name) -> new TreeSet<>())
-					.add(place);
+		for (Annotation annotation : annotations.values()) {
+			Class<?> type = annotation.annotationType();
+			// A class that is used with both versions has Jackson 3's equivalent too.
+			if (LIBRARIES.containsKey(type.getPackageName())
+					&& !annotations.containsKey("tools.jackson.databind.annotation." + type.getSimpleName())) {
+				found.add(new Ignored(annotation, owner, member));
 			}
 		}
 	}
 
-	private static void collect(AnnotatedElement element, Set<Class<?>> annotations) {
+	private static void collect(AnnotatedElement element, Map<String, Annotation> annotations) {
 		for (Annotation annotation : element.getDeclaredAnnotations()) {
 			Class<?> type = annotation.annotationType();
-			if (annotations.add(type) && type.isAnnotationPresent(JacksonAnnotationsInside.class)) {
+			if (annotations.put(type.getName(), annotation) == null
+					&& type.isAnnotationPresent(JacksonAnnotationsInside.class)) {
 				collect(type, annotations);
 			}
 		}
+	}
+
+	/** An annotation on a class, or on the field, method or parameter named {@code member}. */
+	private record Ignored(Annotation annotation, Class<?> owner, @Nullable String member) {
+
+		/** The values of the matching attributes, other than their defaults. */
+		List<Object> values(Pattern attributes) {
+			List<Object> values = new ArrayList<>();
+			AnnotationUtils.getAnnotationAttributes(this.annotation).forEach((name, value) -> {
+				if (attributes.matcher(this.annotation.annotationType().getSimpleName() + "." + name).matches()
+						&& value != null && !value.equals(AnnotationUtils.getDefaultValue(this.annotation, name))) {
+					values.addAll((value instanceof String[] several) ? List.of(several) : List.of(value));
+				}
+			});
+			return values;
+		}
+
+		boolean isOn(BeanPropertyDefinition property) {
+			return Stream.of("", "set", "get")
+				.anyMatch((prefix) -> (prefix + property.getInternalName()).equalsIgnoreCase(this.member));
+		}
+
+		@Override
+		public String toString() {
+			Class<?> type = this.annotation.annotationType();
+			return LIBRARIES.get(type.getPackageName()) + "'s @" + type.getSimpleName() + " on "
+					+ this.owner.getSimpleName() + ((this.member != null) ? "." + this.member : "");
+		}
+
 	}
 
 }

@@ -1,44 +1,78 @@
 package io.gobridge.mqtt.route.json;
 
 import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
 
 import io.gobridge.mqtt.route.BuiltInPayloadFormat;
-import io.gobridge.mqtt.route.payload.RouteWarnings;
+import io.gobridge.mqtt.route.payload.RefusedValueException;
+import io.gobridge.mqtt.route.payload.Reinterpreted;
+import io.gobridge.mqtt.route.payload.RouteContent;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
-import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.databind.DatabindException;
+import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.exc.InvalidTypeIdException;
 
 import org.springframework.util.function.SingletonSupplier;
 
 /** Base class of the formats that read JSON and CBOR with Jackson. */
 abstract class JacksonPayloadFormat implements BuiltInPayloadFormat {
 
-	final DeclaredProperties properties;
+	private final ObjectMapper mapper;
 
-	private final SingletonSupplier<ObjectMapper> checkingMapper;
+	private final DeclaredProperties properties;
 
-	JacksonPayloadFormat(ObjectMapper mapper) {
+	private final SingletonSupplier<ObjectMapper> withRules;
+
+	JacksonPayloadFormat(ObjectMapper mapper, Predicate<String> configured) {
+		this.mapper = mapper;
 		this.properties = new DeclaredProperties(mapper);
-		this.checkingMapper = SingletonSupplier.of(() -> CheckingReader.withChecks(mapper));
+		this.withRules = SingletonSupplier.of(() -> ValueRules.addTo(mapper, configured));
 	}
 
 	@Override
 	public Decoder decoder(Type type) {
-		return decoder(type, new RouteWarnings("An MQTT handler"));
+		Decoder decoder = decoder(type, RouteContent.NONE.owner());
+		return (payload) -> Reinterpreted.unwrap(decoder.decode(payload));
 	}
 
 	@Override
-	public Decoder decoder(Type type, RouteWarnings warnings) {
+	public Decoder decoder(Type type, String owner) {
 		// Create the reader when the first payload arrives, since its creation is the
-		// slowest part of setting up a route. Creating it earlier would reveal no error,
-		// because Jackson rejects a type only when it reads a value.
-		SingletonSupplier<CheckingReader> reader = SingletonSupplier
-			.of(() -> new CheckingReader(this.checkingMapper.obtain(), type, warnings));
+		// slowest part of setting up a route.
+		SingletonSupplier<PayloadJsonReader> reader = SingletonSupplier
+			.of(() -> new PayloadJsonReader(this.withRules.obtain().readerFor(this.mapper.constructType(type)),
+					this.mapper.isEnabled(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE), owner));
 		return (payload) -> read(reader.obtain(), payload);
 	}
 
-	abstract @Nullable Object read(CheckingReader reader, byte[] payload);
+	abstract @Nullable Object read(PayloadJsonReader reader, byte[] payload);
+
+	@Override
+	public @Nullable String findIgnoredDeserializer(Type type) {
+		Set<Class<?>> classes = PayloadClasses.of(type);
+		if (classes.stream().noneMatch(IgnoredAnnotations::hasDeserializer)) {
+			return null;
+		}
+		// Only Jackson knows which classes it reads as beans. It builds subtypes on demand.
+		List<Type> roots = new ArrayList<>(List.of(type));
+		classes.stream()
+			.filter((each) -> classes.stream().anyMatch((base) -> base != each && base.isAssignableFrom(each)))
+			.forEach(roots::add);
+		try {
+			DeserializationContext context = this.withRules.obtain()._deserializationContext();
+			roots.forEach((root) -> context.findRootValueDeserializer(this.mapper.constructType(root)));
+			return null;
+		}
+		catch (JacksonException | RefusedValueException ex) {
+			return RefusedValueException.explain(ex);
+		}
+	}
 
 	@Override
 	public boolean isValueFree(Exception failure) {
@@ -46,8 +80,9 @@ abstract class JacksonPayloadFormat implements BuiltInPayloadFormat {
 	}
 
 	@Override
-	public boolean exceedsLimit(Exception failure) {
-		return failure instanceof StreamConstraintsException;
+	public boolean hasOtherShape(@Nullable Exception failure) {
+		return failure instanceof DatabindException mismatch && mismatch.getPath().isEmpty()
+				&& !(failure instanceof InvalidTypeIdException) && RefusedValueException.explain(failure) == null;
 	}
 
 }

@@ -3,13 +3,11 @@ package io.gobridge.mqtt.route.json;
 import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.function.Predicate;
 
 import io.gobridge.mqtt.route.BuiltInPayloadFormat;
-import io.gobridge.mqtt.route.payload.RouteWarnings;
 import io.gobridge.mqtt.route.payload.TokenLimit;
-import io.gobridge.mqtt.runtime.ClassNames;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
 import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.core.json.JsonReadFeature;
 import tools.jackson.databind.json.JsonMapper;
@@ -22,6 +20,10 @@ public final class JsonPayloadFormat extends JacksonPayloadFormat {
 
 	private static final String APPLICATION_JSON = "application/json";
 
+	private static final String MALFORMED = "it is not valid JSON. Look for a decimal comma or text without quotes. "
+			+ "To read NaN, set spring.jackson.json.read.allow-non-numeric-numbers=true; its siblings allow single "
+			+ "quotes, comments and more. For another format, take a String or add a MessageConverter";
+
 	private final JsonMapper mapper;
 
 	private final @Nullable CborPayloadFormat cbor;
@@ -31,16 +33,17 @@ public final class JsonPayloadFormat extends JacksonPayloadFormat {
 	 * @param mapper reads the payloads; thread-safe
 	 */
 	public JsonPayloadFormat(JsonMapper mapper) {
-		this(mapper, null);
+		this(mapper, null, (property) -> false);
 	}
 
 	/**
 	 * Creates a format that has one for CBOR beside it.
 	 * @param mapper reads the payloads; thread-safe
 	 * @param cbor reads those that are CBOR, or {@code null}
+	 * @param configured whether the application has set a property below {@code spring.jackson}
 	 */
-	public JsonPayloadFormat(JsonMapper mapper, @Nullable CborPayloadFormat cbor) {
-		super(mapper);
+	public JsonPayloadFormat(JsonMapper mapper, @Nullable CborPayloadFormat cbor, Predicate<String> configured) {
+		super(mapper, configured);
 		this.cbor = cbor;
 		this.mapper = mapper;
 	}
@@ -56,13 +59,13 @@ public final class JsonPayloadFormat extends JacksonPayloadFormat {
 	}
 
 	@Override
-	public Decoder decoder(Type type, RouteWarnings warnings) {
-		KotlinPayloads.check(this.mapper, type, warnings.owner());
-		return super.decoder(type, warnings);
+	public Decoder decoder(Type type, String owner) {
+		KotlinPayloads.check(this.mapper, type, owner);
+		return super.decoder(type, owner);
 	}
 
 	@Override
-	@Nullable Object read(CheckingReader reader, byte[] payload) {
+	@Nullable Object read(PayloadJsonReader reader, byte[] payload) {
 		try {
 			return readBounded(reader, payload);
 		}
@@ -70,14 +73,14 @@ public final class JsonPayloadFormat extends JacksonPayloadFormat {
 			byte[] respelled = this.mapper.isEnabled(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
 					? NonFiniteSpelling.normalize(payload) : payload;
 			if (Arrays.equals(respelled, payload)) {
-				throw DecimalCommaException.insteadOf(ex, reader.jackson(), payload, this.properties);
+				throw ex;
 			}
 			return readBounded(reader, respelled);
 		}
 	}
 
-	private static @Nullable Object readBounded(CheckingReader reader, byte[] payload) {
-		TokenLimit.check(payload, () -> reader.jackson().createParser(payload), false);
+	private static @Nullable Object readBounded(PayloadJsonReader reader, byte[] payload) {
+		TokenLimit.checkJson(payload, () -> reader.jackson.createParser(payload));
 		return reader.read(payload);
 	}
 
@@ -88,8 +91,7 @@ public final class JsonPayloadFormat extends JacksonPayloadFormat {
 
 	@Override
 	public String describe(Exception failure) {
-		return (failure instanceof JacksonException jackson) ? JsonFailures.describe(jackson)
-				: ClassNames.ofInstance(failure);
+		return JsonFailures.describe(failure, "JSON", MALFORMED);
 	}
 
 }

@@ -88,7 +88,7 @@ public final class JsonPayloadWriter implements MessageConverter {
 		public ValueSerializer<?> modifySerializer(SerializationConfig config, BeanDescription.Supplier description,
 				ValueSerializer<?> serializer) {
 			Class<?> type = description.getBeanClass();
-			String ignored = this.seen.add(type) ? IgnoredAnnotations.describe(Set.of(type)) : null;
+			String ignored = this.seen.add(type) ? IgnoredAnnotations.describe(type) : null;
 			if (ignored != null) {
 				logger.warn("A published {} may have other names or values than its receiver expects: {}. {}",
 						type.getName(), ignored, IgnoredAnnotations.REMEDY);

@@ -36,6 +36,7 @@ import org.springframework.util.ReflectionUtils;
 
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
+import io.gobridge.mqtt.route.payload.Reinterpreted;
 import io.gobridge.mqtt.runtime.ClassNames;
 
 /**
@@ -177,6 +178,31 @@ public final class KeyExpression {
 	}
 
 	/**
+	 * Computes the key of a message that Jackson alone would have read differently, so
+	 * that the keys that are stored from Jackson's reading still match.
+	 */
+	public MessageKeys.Key keyOfReadings(MqttDelivery delivery, Reinterpreted payload) throws Exception {
+		MessageKeys.Key key = key(delivery, this.readsPayload ? payload.forKey().get() : payload.value());
+		Object exactNames = this.readsPayload ? payload.forAlias().get() : null;
+		MessageKeys.Key other;
+		try {
+			other = (exactNames != null) ? key(delivery, exactNames) : key;
+		}
+		catch (MissingKeyException ex) {
+			return key;
+		}
+		if (Arrays.equals(other.value(), key.value())) {
+			return key;
+		}
+		// With a property left at its default, different messages can have this digest.
+		List<MessageKeys.Alias> aliases = new ArrayList<>(key.aliases());
+		aliases.add(new MessageKeys.Alias(other.value(), other.series(), other.text(), true));
+		other.aliases()
+			.forEach((alias) -> aliases.add(new MessageKeys.Alias(alias.value(), alias.series(), alias.text(), true)));
+		return new MessageKeys.Key(key.value(), key.payload(), key.series(), key.text(), aliases);
+	}
+
+	/**
 	 * Makes a digest for each combination of a route id, current or earlier, and a form
 	 * of the value. The first digest is the key that is stored. The others are aliases,
 	 * under which the message may have been stored earlier.
@@ -189,7 +215,7 @@ public final class KeyExpression {
 			byte[] route = bytes(id);
 			int series = (id + '\0' + delivery.topic()).hashCode();
 			for (int i = 0; i < forms.size(); i++) {
-				digests.add(new MessageKeys.Alias(MessageKeys.Key.digest(route, topic, forms.get(i)), series, i > 0));
+				digests.add(new MessageKeys.Alias(MessageKeys.Key.digest(route, topic, forms.get(i)), series, text, i > 0));
 			}
 		}
 		return new MessageKeys.Key(digests.get(0).value(), MessageKeys.Key.digest(delivery.payload()),

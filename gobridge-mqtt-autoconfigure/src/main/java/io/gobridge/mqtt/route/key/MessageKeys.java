@@ -89,10 +89,11 @@ public interface MessageKeys {
 	 *
 	 * @param value the digest
 	 * @param series the hash code of that route id and the topic
+	 * @param text the value as text, by which it was sorted
 	 * @param ambiguous whether different keys can have this digest, so that a stored row
 	 * identifies the message only if the payload matches too
 	 */
-	record Alias(byte[] value, int series, boolean ambiguous) {
+	record Alias(byte[] value, int series, String text, boolean ambiguous) {
 	}
 
 	/** The result of looking up a message's key. */

@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.route.payload;
 
-import java.lang.reflect.Type;
 import java.net.URI;
 import java.time.Instant;
 import java.time.temporal.TemporalAccessor;
@@ -25,11 +24,6 @@ import org.springframework.util.ClassUtils;
 /**
  * Converts a payload that is a single unquoted value, such as {@code ON}, in the same way
  * as a topic variable. Thread-safe.
- * <p>
- * The application's converter may return {@code null} for a word such as {@code None}. If
- * Jackson cannot read that payload either, the payload is treated as empty. For a payload
- * that begins like a JSON object or array, {@code null} is a failure instead, since the
- * payload may be broken JSON.
  */
 final class BareValues {
 
@@ -64,13 +58,7 @@ final class BareValues {
 	private static final Pattern NUMBER = Pattern
 		.compile("[+-]?(\\d++\\.?\\d*+|\\.\\d++)([eE][+-]?\\d++)?|-?0[xX]\\p{XDigit}++");
 
-	private static final Pattern NOT_FINITE = Pattern.compile("(?i)[+-]?(nan|inf|infinity)");
-
-	/**
-	 * Matches a date with a space before its time. RFC 3339 allows the space in place of
-	 * the T, but Java's parsers do not.
-	 */
-	private static final Pattern DATE_AND_SPACE = Pattern.compile("^(\\d{4}-\\d\\d-\\d\\d) (?=\\d)");
+	
 
 	private static final Pattern QUOTABLE = Pattern.compile("[^\"\\\\\\p{Cntrl}]*+");
 
@@ -78,7 +66,7 @@ final class BareValues {
 	 * The longest text to convert. Jackson has the same limit for numbers, whose
 	 * conversion takes quadratic time.
 	 */
-	private static final int LONGEST = 1000;
+	static final int LONGEST = 1000;
 
 	private final ConversionService service;
 
@@ -88,7 +76,7 @@ final class BareValues {
 
 	private final boolean scalar;
 
-	private final TextGuessDetector guesses;
+	private final PayloadConversion.Target payload;
 
 	/**
 	 * The service that has the application's own converter for the type, or empty if
@@ -97,13 +85,12 @@ final class BareValues {
 	 */
 	private @Nullable Optional<ConversionService> own;
 
-	BareValues(ConversionService service, Type type, RouteWarnings warnings) {
-		ResolvableType resolvable = ResolvableType.forType(type);
+	BareValues(ConversionService service, PayloadConversion.Target payload) {
 		this.service = service;
-		this.target = new TypeDescriptor(resolvable, null, null);
+		this.payload = payload;
+		this.target = new TypeDescriptor(ResolvableType.forType(payload.type()), null, null);
 		this.type = this.target.getObjectType();
 		this.scalar = isScalar(this.type);
-		this.guesses = new TextGuessDetector(service, warnings, Place.payload(type));
 	}
 
 	/** Whether values of a class are read without a converter of the application. */
@@ -121,9 +108,8 @@ final class BareValues {
 		return first != '{' && first != '[' && first != '"';
 	}
 
-	/** Whether text begins like a JSON object or array. */
-	static boolean isDocument(String text) {
-		return text.startsWith("{") || text.startsWith("[");
+	boolean isScalar() {
+		return this.scalar;
 	}
 
 	/** Whether the application has its own converter from text to the type. */
@@ -141,11 +127,44 @@ final class BareValues {
 		return own;
 	}
 
+	/** Whether {@link #convert} applies to the text, which must not be blank. */
+	boolean supports(String text) {
+		return hasOwnConverter() || (this.scalar && isBare(text.charAt(0)) && text.length() <= LONGEST);
+	}
+
 	/**
-	 * Converts text with the application's own converter.
-	 * @throws UnreadablePayloadException if the converter throws or returns {@code null}
+	 * Converts text with the application's own converter, if it has one. Otherwise the
+	 * conversion service reads it, or Jackson as a JSON string.
+	 * @param json reads JSON as the target type, or is {@code null} without Jackson
+	 * @return {@code null} if the text stands for no value, as "None" may
+	 * @throws UnreadablePayloadException if the text cannot be converted
 	 */
-	Object convertWithOwn(String text) {
+	@Nullable Object convert(String text, @Nullable Function<String, @Nullable Object> json) {
+		if (hasOwnConverter()) {
+			return convertWithOwn(text);
+		}
+		boolean number = Number.class.isAssignableFrom(this.type);
+		if (number && !NUMBER.matcher(text).matches()) {
+			throw this.payload.failure("it is not one number with a decimal point and without a unit", null);
+		}
+		// Jackson reads times, so that a bare one has the same value as in an object.
+		boolean time = !this.type.isEnum()
+				&& (TemporalAccessor.class.isAssignableFrom(this.type) || Date.class.isAssignableFrom(this.type));
+		boolean jackson = json != null && (time || TemporalAmount.class.isAssignableFrom(this.type))
+				&& NUMBER.matcher(text).matches();
+		Object value = (jackson || (time && this.type != Instant.class)) ? null
+				: standard(time ? TimeRules.withT(text) : text);
+		if (value != null) {
+			return value;
+		}
+		if (number || json == null || !QUOTABLE.matcher(text).matches()) {
+			throw this.payload.failure(number ? "the number is out of range, or has a fraction that the type cannot hold"
+					: "the text is not a value of this type", null);
+		}
+		return json.apply('"' + text + '"');
+	}
+
+	private @Nullable Object convertWithOwn(String text) {
 		boolean quoted = text.length() > 1 && text.startsWith("\"") && text.endsWith("\"")
 				&& QUOTABLE.matcher(text).region(1, text.length() - 1).matches();
 		Object value;
@@ -154,97 +173,28 @@ final class BareValues {
 				.convert(quoted ? text.substring(1, text.length() - 1) : text, STRING, this.target);
 		}
 		catch (ConversionException ex) {
-			throw failure("the application's Converter threw " + ClassNames.ofInstance(ex.getMostSpecificCause()), ex);
+			throw this.payload
+				.failure("the application's Converter threw " + ClassNames.ofInstance(ex.getMostSpecificCause()), ex);
 		}
-		if (value == null) {
-			// For a JSON object or array, null is a failure and not an absent value,
-			// since a converter may return null for a broken document.
-			throw isDocument(text) ? failure("the application's Converter returned null", null)
-					: noValue("the application's Converter returned null");
-		}
-		return value;
-	}
-
-	/** Names the application's own converter, for a log line. */
-	String describeOwnConverter() {
-		return ((RouteConversionService) this.service).describeOwn(this.target);
-	}
-
-	/** Whether the type is a number, and the text is NaN or infinite. */
-	boolean isNotFiniteNumber(String text) {
-		return Number.class.isAssignableFrom(this.type) && NOT_FINITE.matcher(text).matches();
-	}
-
-	/** Whether {@link #convert} applies to the text, which must not be blank. */
-	boolean supports(String text) {
-		return this.scalar && isBare(text.charAt(0)) && text.length() <= LONGEST;
-	}
-
-	/**
-	 * Converts text with the conversion service, or else puts it in quotes and reads it
-	 * as a JSON string.
-	 * @param json reads JSON as the target type, or is {@code null} if no JSON reader is
-	 * available
-	 * @throws UnreadablePayloadException if neither way gives a value
-	 */
-	Object convert(String text, @Nullable Function<String, @Nullable Object> json) {
-		if (Number.class.isAssignableFrom(this.type)) {
-			return number(text);
-		}
-		boolean date = TemporalAccessor.class.isAssignableFrom(this.type) || Date.class.isAssignableFrom(this.type);
-		String clean = date ? DATE_AND_SPACE.matcher(text).replaceFirst("$1T") : text;
-		// Bypass the conversion service for ambiguous times. The service reads 01/02/26
-		// according to the locale. It also reads a number as milliseconds, whereas
-		// Jackson reads it as seconds.
-		boolean ambiguous = (date && this.type != Instant.class && !this.type.isEnum()) || (json != null
-				&& (date || TemporalAmount.class.isAssignableFrom(this.type)) && NUMBER.matcher(clean).matches());
-		Object value = ambiguous ? null : standard(clean);
-		if (value != null) {
-			this.guesses.check(clean, value, this.target);
-			return value;
-		}
-		if (json == null || !QUOTABLE.matcher(clean).matches()) {
-			throw failure("the text is not a value of this type", null);
-		}
-		value = json.apply('"' + clean + '"');
-		if (value == null) {
-			throw noValue("Jackson reads the text as null");
-		}
-		return value;
-	}
-
-	private Object number(String text) {
-		if (!NUMBER.matcher(text).matches()) {
-			throw failure(NOT_FINITE.matcher(text).matches() ? "it is NaN or infinite"
-					: "it is not one number with a decimal point and without a unit", null);
-		}
-		Object value = standard(text);
-		if (value == null) {
-			throw failure("the number is out of range, or has a fraction that the type cannot hold", null);
+		// A converter may return null for a document that it does not understand.
+		if (value == null && (text.startsWith("{") || text.startsWith("["))) {
+			throw this.payload.failure("the application's Converter returned null", null);
 		}
 		return value;
 	}
 
 	private @Nullable Object standard(String text) {
-		ConversionService service = (this.service instanceof RouteConversionService route)
-				? route.standardFor(this.target) : this.service;
 		try {
-			return service.convert(text, STRING, this.target);
+			return (this.service instanceof RouteConversionService route) ? route.convertBare(text, this.target)
+					: this.service.convert(text, STRING, this.target);
 		}
 		catch (ConversionException ex) {
+			String refusal = RefusedValueException.explain(ex);
+			if (refusal != null) {
+				throw this.payload.failure(refusal, null);
+			}
 			return null;
 		}
-	}
-
-	private UnreadablePayloadException noValue(String reason) {
-		return failure(reason
-				+ ", but a value is required; an Optional or @Nullable parameter of a handler method would take it",
-				null)
-			.asNoValue();
-	}
-
-	private UnreadablePayloadException failure(String reason, @Nullable Exception ex) {
-		return PayloadConversion.failure(this.target.getResolvableType().getType(), reason, ex);
 	}
 
 }

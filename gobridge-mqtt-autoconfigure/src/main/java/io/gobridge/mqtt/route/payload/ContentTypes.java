@@ -1,16 +1,20 @@
 package io.gobridge.mqtt.route.payload;
 
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.util.InvalidMimeTypeException;
+import org.springframework.util.MimeType;
 import org.springframework.util.MimeTypeUtils;
+import org.springframework.util.StringUtils;
 
 /**
- * Parses content types. The content type of a message is read leniently, and the content
- * type that is configured for a route is validated strictly.
+ * Parses content types. A message may have any label, such as {@code JSON;charset=GBK},
+ * whereas the content type that is configured for a route must be a media type.
  */
 public final class ContentTypes {
 
@@ -19,10 +23,11 @@ public final class ContentTypes {
 	private static final Pattern COMPRESSION = Pattern
 		.compile("(?is)\\s*+(?:application/(?:x-)?)?(gzip|zlib|deflate)\\s*+(;.*)?");
 
-	/**
-	 * Matches a parameter without a value, as in {@code text/plain;GBK}, which Spring's
-	 * parser would silently skip.
-	 */
+	private static final Pattern JSON_OR_VAGUE = Pattern
+		.compile("(?is)\\s*(|\\*/\\*|[^;]*\\+json|(application|binary)/octet-stream"
+				+ "|(application/|text/)?(x-)?(json|text|plain|string)|utf-?8)\\s*(;.*)?");
+
+	/** Spring's parser would skip a parameter without a value, as in "text/plain;GBK". */
 	private static final Pattern BARE_PARAMETER = Pattern.compile(";\\s*+[^;=\"\\s][^;=\"]*+(;|$)");
 
 	private static final Pattern CHARSET = Pattern.compile("(?i);\\s*+charset\\s*+=[^;]*+");
@@ -34,6 +39,12 @@ public final class ContentTypes {
 	public static boolean isCbor(@Nullable String contentType) {
 		return contentType != null && !contentType.equals(MimeTypeUtils.APPLICATION_JSON_VALUE)
 				&& CBOR.matcher(contentType).matches();
+	}
+
+	/** Whether a content type says JSON in some way, or nothing about the format. */
+	static boolean isJsonOrVague(@Nullable String contentType) {
+		return contentType == null || contentType.equals(MimeTypeUtils.APPLICATION_JSON_VALUE)
+				|| JSON_OR_VAGUE.matcher(contentType).matches();
 	}
 
 	/**
@@ -49,6 +60,21 @@ public final class ContentTypes {
 		return "gzip".equalsIgnoreCase(compression.group(1)) ? "gzip" : "deflate";
 	}
 
+	/** The charset that a content type names, or UTF-8 if it names no known one. */
+	static Charset charset(@Nullable String contentType) {
+		if (contentType == null || contentType.indexOf(';') < 0) {
+			return StandardCharsets.UTF_8;
+		}
+		try {
+			// The type is replaced, since a message's label need not be a media type.
+			MimeType type = MimeTypeUtils.parseMimeType("text/plain" + contentType.substring(contentType.indexOf(';')));
+			return Charset.forName(StringUtils.deleteAny(type.getParameters().getOrDefault("charset", "UTF-8"), "\"'"));
+		}
+		catch (IllegalArgumentException ex) {
+			return StandardCharsets.UTF_8;
+		}
+	}
+
 	/**
 	 * Checks the content type of a route.
 	 * @return the content type without surrounding space, or {@code null} if it is blank
@@ -59,30 +85,22 @@ public final class ContentTypes {
 			return null;
 		}
 		String type = contentType.strip();
-		if (CHARSET.matcher(type).find() && PayloadText.findCharset(type) == null) {
-			throw new IllegalArgumentException("is '" + type + "', whose charset this JVM does not know");
-		}
-		if (!isMediaType(type)) {
-			throw new IllegalArgumentException(
-					"is '" + type + "', which is not a media type such as application/cbor or text/plain;charset=GBK");
-		}
-		if (PayloadText.findCharset(type) == null && MimeTypeUtils.parseMimeType(type)
-			.getParameters()
-			.values()
-			.stream()
-			.anyMatch((value) -> PayloadText.findCharset(";charset=" + value) != null)) {
-			throw new IllegalArgumentException("is '" + type + "', which names a charset, but not as 'charset'");
-		}
-		return type;
-	}
-
-	private static boolean isMediaType(String type) {
 		try {
-			return MimeTypeUtils.parseMimeType(type).isConcrete() && !BARE_PARAMETER.matcher(type).find();
+			MimeType parsed = MimeTypeUtils.parseMimeType(type);
+			if (parsed.isConcrete() && !BARE_PARAMETER.matcher(type).find() && (parsed.getCharset() != null
+					|| parsed.getParameters().values().stream().noneMatch(ContentTypes::isCharset))) {
+				return type;
+			}
 		}
 		catch (InvalidMimeTypeException ex) {
-			return false;
+			// Reported below.
 		}
+		throw new IllegalArgumentException("is '" + type + "', which is not a media type such as application/cbor, "
+				+ "or text/plain;charset=GBK with a charset that this JVM knows");
+	}
+
+	private static boolean isCharset(String name) {
+		return name.matches("\\p{Alnum}[\\w.:+-]*") && Charset.isSupported(name);
 	}
 
 	static String withoutCharset(String contentType) {

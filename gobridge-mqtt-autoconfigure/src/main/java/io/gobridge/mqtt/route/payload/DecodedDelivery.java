@@ -21,8 +21,5 @@ record DecodedDelivery(MqttDelivery original, byte[] payload, @Nullable String c
 		return contentType != null && !contentType.isBlank();
 	}
 
-	static boolean isInflated(MqttDelivery delivery) {
-		return delivery instanceof DecodedDelivery decoded && decoded.payload != decoded.original.payload();
-	}
 
 }

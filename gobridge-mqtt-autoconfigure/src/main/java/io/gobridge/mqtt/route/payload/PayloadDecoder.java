@@ -25,16 +25,15 @@ public interface PayloadDecoder {
 	boolean isValueFree(Exception failure);
 
 	/**
-	 * Whether this is the built-in JSON format. Only for that format is a payload also
-	 * decoded with its trailing NUL bytes removed, or converted from another charset to
-	 * UTF-8.
+	 * Whether this is the built-in JSON format, which gets its payloads as UTF-8 without
+	 * trailing NUL bytes.
 	 */
 	boolean isJson();
 
 	/**
-	 * Whether the payload was refused for its size or depth, in which case no other way
-	 * of decoding it may be tried.
+	 * Whether a failure is about the payload as a whole, which is well-formed but of
+	 * another kind than the type needs, such as an object for a number.
 	 */
-	boolean exceedsLimit(Exception failure);
+	boolean hasOtherShape(@Nullable Exception failure);
 
 }

@@ -20,6 +20,23 @@ public record PayloadRemedies(@Nullable String route) {
 		return "gobridge.mqtt.routes[" + this.route + "]." + name;
 	}
 
+	/**
+	 * The remedies for a content type that nothing reads.
+	 * @param labelled whether it is the message's own
+	 */
+	String noConverter(@Nullable String contentType, boolean labelled) {
+		if (ContentTypes.isCbor(contentType)) {
+			return "Add " + CBOR_MODULE;
+		}
+		String encoding = ContentTypes.encodingOf(contentType);
+		if (encoding != null) {
+			return compressed(encoding)
+					+ (labelled ? "" : ", and let " + key("content-type") + " name what is inside");
+		}
+		return "Add a MessageConverter bean for it, or take byte[] or String"
+				+ ((labelled || contentType == null) ? "" : ", or correct " + key("content-type"));
+	}
+
 	String compressed(String encoding) {
 		return (this.route != null) ? "Set " + key("content-encoding=" + encoding) : "Take byte[] and inflate it";
 	}
@@ -43,7 +60,7 @@ public record PayloadRemedies(@Nullable String route) {
 		String label = (this.route != null && !labelled) ? "set " + key("content-type")
 				: "have the publisher set the content type";
 		return "For another charset or CBOR, " + label + ", as in 'text/plain;charset=ISO-8859-1' or 'application/cbor'"
-				+ ((this.route != null) ? "; for raw deflate, set " + key("content-encoding=deflate") : "")
+				+ ((this.route != null) ? "; if it is compressed, set " + key("content-encoding") + " to gzip or deflate" : "")
 				+ ". Otherwise take byte[]" + (converted ? " or add a MessageConverter" : "");
 	}
 

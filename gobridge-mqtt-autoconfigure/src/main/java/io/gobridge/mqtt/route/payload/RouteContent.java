@@ -24,10 +24,10 @@ import org.springframework.util.unit.DataSize;
  * @param remedies the hints in error messages that name these settings
  * @param assumed whether the handler gets messages that have no content type of their
  * own, and so must be able to read {@code contentType}
- * @param warnings collects the warnings about values that conversion has had to guess
+ * @param owner names the reader of the payloads in log messages
  */
 public record RouteContent(@Nullable String contentType, ContentEncoding encoding, int maxInflatedSize,
-		int maxInflatedTotal, PayloadRemedies remedies, boolean assumed, RouteWarnings warnings) {
+		int maxInflatedTotal, PayloadRemedies remedies, boolean assumed, String owner) {
 
 	/** The lowest default limit for a decompressed payload. */
 	public static final int LEAST_INFLATED_SIZE = 1 << 20;
@@ -44,7 +44,7 @@ public record RouteContent(@Nullable String contentType, ContentEncoding encodin
 	 */
 	public static RouteContent withoutRoute(String owner) {
 		return new RouteContent(null, ContentEncoding.IDENTITY, LEAST_INFLATED_SIZE, LEAST_INFLATED_SIZE,
-				PayloadRemedies.NONE, true, new RouteWarnings(owner));
+				PayloadRemedies.NONE, true, owner);
 	}
 
 	/**
@@ -73,7 +73,7 @@ public record RouteContent(@Nullable String contentType, ContentEncoding encodin
 			return delivery;
 		}
 		byte[] payload = isCompressed(delivery) ? inflate(delivery) : delivery.payload();
-		return new DecodedDelivery(delivery, payload, contentType(delivery, payload));
+		return new DecodedDelivery(delivery, payload, contentType(delivery));
 	}
 
 	/**
@@ -84,7 +84,7 @@ public record RouteContent(@Nullable String contentType, ContentEncoding encodin
 	 */
 	public RouteContent forChoice(List<String> types) {
 		return new RouteContent(this.contentType, this.encoding, this.maxInflatedSize, this.maxInflatedTotal,
-				this.remedies, this.contentType != null && types.contains(this.contentType), this.warnings);
+				this.remedies, this.contentType != null && types.contains(this.contentType), this.owner);
 	}
 
 	/**
@@ -109,25 +109,11 @@ public record RouteContent(@Nullable String contentType, ContentEncoding encodin
 
 	/**
 	 * Returns the content type by which a delivery is read. The route's charset is left
-	 * out if the payload is valid UTF-8, and a byte order mark or MQTT's payload format
-	 * indicator marks it as UTF-8. This method may inflate the payload to find that out.
-	 * @throws UnreadablePayloadException if it cannot be inflated
+	 * out if MQTT's payload format indicator says UTF-8.
 	 */
 	public @Nullable String contentType(MqttDelivery delivery) {
-		String label = label(delivery);
-		return (label != null && PayloadText.findCharset(label) != null) ? decode(delivery).contentType() : label;
-	}
-
-	private @Nullable String contentType(MqttDelivery delivery, byte[] payload) {
-		if (this.contentType == null || keepsItsLabel(delivery)) {
-			return label(delivery);
-		}
-		// Ignore the route's charset if the publisher has marked the payload as UTF-8.
-		// Much UTF-8 is also valid in charsets such as GBK, and would be silently
-		// misread.
-		boolean utf8 = delivery.payloadIsUtf8() || (payload.length > 2 && payload[0] == (byte) 0xEF
-				&& payload[1] == (byte) 0xBB && payload[2] == (byte) 0xBF);
-		return (utf8 && PayloadText.isUtf8(payload)) ? ContentTypes.withoutCharset(this.contentType) : this.contentType;
+		return (this.contentType != null && delivery.payloadIsUtf8() && !keepsItsLabel(delivery))
+				? ContentTypes.withoutCharset(this.contentType) : label(delivery);
 	}
 
 	/**

@@ -1,10 +1,14 @@
 package io.gobridge.mqtt.route.payload;
 
+import java.time.DateTimeException;
+import java.time.ZoneId;
 import java.time.temporal.TemporalAccessor;
 import java.time.temporal.TemporalAmount;
 import java.util.Calendar;
 import java.util.Date;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -13,10 +17,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.convert.ConversionException;
+import org.springframework.core.convert.ConversionFailedException;
 import org.springframework.core.convert.ConversionService;
 import org.springframework.core.convert.TypeDescriptor;
 import org.springframework.core.convert.support.DefaultConversionService;
+import org.springframework.format.annotation.DateTimeFormat;
+import org.springframework.format.annotation.NumberFormat;
 import org.springframework.util.ConcurrentReferenceHashMap;
+import org.springframework.util.StringUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -24,7 +32,7 @@ import org.springframework.util.function.SingletonSupplier;
  * {@code Converter} beans. The application's formatters are meant for localized text that
  * people read and type, so they are avoided for JDK types and enums. Dates and times are
  * the exception: for these, {@code convert} tries the application's formatters first.
- * Thread-safe.
+ * What Spring's own converters read is subject to the {@link TextRules}. Thread-safe.
  */
 public final class RouteConversionService implements ConversionService {
 
@@ -38,9 +46,11 @@ public final class RouteConversionService implements ConversionService {
 
 	private final SingletonSupplier<ConversionService> convertersAndFormatters;
 
-	private final Function<Object, @Nullable String> beanNames;
+	private final @Nullable ZoneId zone;
 
 	private final Map<TypePair, Optional<Class<?>>> formattedTypes = new ConcurrentReferenceHashMap<>();
+
+	private final Map<Class<?>, Boolean> ownNotations = new ConcurrentReferenceHashMap<>();
 
 	/**
 	 * Creates the service. The suppliers are called as late as possible, since the
@@ -50,16 +60,16 @@ public final class RouteConversionService implements ConversionService {
 	 * @param converters creates a service that has only the converter beans
 	 * @param convertersAndFormatters creates a service that has the converter and
 	 * formatter beans
-	 * @param beanNames finds the name of a converter or formatter that is a bean
+	 * @param zone the zone that the application has named for payloads, if any
 	 */
 	public RouteConversionService(ConversionService application, ConversionService defaults,
 			Supplier<ConversionService> converters, Supplier<ConversionService> convertersAndFormatters,
-			Function<Object, @Nullable String> beanNames) {
+			@Nullable ZoneId zone) {
 		this.application = application;
 		this.defaults = defaults;
 		this.converters = SingletonSupplier.of(converters);
 		this.convertersAndFormatters = SingletonSupplier.of(convertersAndFormatters);
-		this.beanNames = beanNames;
+		this.zone = zone;
 	}
 
 	/**
@@ -82,31 +92,13 @@ public final class RouteConversionService implements ConversionService {
 		return (ConverterLookup.isFormatter(chosen) && isJdkTypeOrEnum(target)) ? null : this.application;
 	}
 
-	/** Names the converter that {@link #ownFor} finds, for a log line. */
-	String describeOwn(TypeDescriptor target) {
-		ConversionService own = ownFor(target);
-		Object converter = (own != null) ? ConverterLookup.find(own, STRING, target) : null;
-		if (converter == null) {
-			return "the application's converter from String";
-		}
-		String name = this.beanNames.apply(converter);
-		return (name != null) ? "the bean '" + name + "'"
-				: "the converter " + converter.getClass().getName() + " of the bean 'conversionService'";
-	}
-
-	/** Returns the service that has only Spring's default converters and formatters. */
-	ConversionService defaults() {
-		return this.defaults;
-	}
-
 	/**
-	 * Returns the service that converts a payload of unquoted text if the application has
-	 * no converter for the type. Normally that is the application's service. If that
-	 * service would use a formatter for a JDK type or enum, the default service is
-	 * returned instead.
+	 * Converts a bare payload for whose type the application has no converter. The
+	 * application's formatters for JDK types and enums are avoided.
 	 */
-	ConversionService standardFor(TypeDescriptor target) {
-		return (formattedType(STRING, target) != null) ? this.defaults : this.application;
+	@Nullable Object convertBare(String text, TypeDescriptor target) {
+		ConversionService service = (formattedType(STRING, target) != null) ? this.defaults : this.application;
+		return byRules(text, target, false, (clean) -> service.convert(clean, STRING, target));
 	}
 
 	@Override
@@ -128,7 +120,7 @@ public final class RouteConversionService implements ConversionService {
 	@Override
 	public @Nullable Object convert(@Nullable Object value, @Nullable TypeDescriptor source, TypeDescriptor target) {
 		try {
-			return convertWithService(value, source, target);
+			return convertByRules(value, source, target);
 		}
 		catch (ConversionException ex) {
 			ConversionService beans = beansFor(target);
@@ -137,6 +129,65 @@ public final class RouteConversionService implements ConversionService {
 			}
 			return beans.convert(value, source, target);
 		}
+	}
+
+	private @Nullable Object convertByRules(@Nullable Object value, @Nullable TypeDescriptor source,
+			TypeDescriptor target) {
+		TypeDescriptor element = elementOf(target);
+		if (value == null || !TextRules.appliesTo(((element != null) ? element : target).getObjectType())) {
+			return convertWithService(value, source, target);
+		}
+		if (element != null && target.getType() == Optional.class) {
+			return Optional.ofNullable(convert(value, source, element));
+		}
+		// A header has a list of values if its user property is repeated.
+		if (element != null) {
+			List<?> texts = (value instanceof List<?> list) ? list
+					: List.of(StringUtils.commaDelimitedListToStringArray(value.toString()));
+			return this.defaults.convert(texts.stream()
+				.map((text) -> convert((text instanceof String each) ? each.trim() : text,
+						TypeDescriptor.forObject(text), element))
+				.toList(), target);
+		}
+		Object first = (value instanceof List<?> list && !list.isEmpty()) ? list.get(0) : value;
+		return (first instanceof String text) ? byRules(text, target, hasOwnNotation(target), (clean) -> convertWithService(clean, STRING, target))
+				: convertWithService(value, source, target);
+	}
+
+	private @Nullable Object byRules(String text, TypeDescriptor target, boolean own,
+			Function<String, @Nullable Object> usual) {
+		if (!TextRules.appliesTo(target.getObjectType()) || target.hasAnnotation(DateTimeFormat.class)
+				|| target.hasAnnotation(NumberFormat.class)) {
+			return usual.apply(text);
+		}
+		try {
+			if (own) {
+				return this.application.convert(text, STRING, target);
+			}
+		}
+		catch (ConversionException ex) {
+			// The text is not in the application's notation, and may be in a standard one.
+		}
+		try {
+			return TextRules.read(target.getObjectType(), text, this.zone, usual);
+		}
+		catch (RefusedValueException | DateTimeException ex) {
+			throw new ConversionFailedException(STRING, target, text, ex);
+		}
+	}
+
+	/** Whether the application's service reads a type in another way than Spring's own. */
+	private boolean hasOwnNotation(TypeDescriptor target) {
+		return this.ownNotations.computeIfAbsent(target.getObjectType(), (type) -> {
+			Object chosen = ConverterLookup.find(this.application, STRING, target);
+			if (chosen == null || (ConverterLookup.isFormatter(chosen) && !isTime(type))) {
+				return false;
+			}
+			// A pattern that is set on Spring's own formatter shows only in its output.
+			Object sample = isTime(type) ? TimeRules.sample(type) : null;
+			return !isBuiltIn(chosen, target) || (sample != null && !Objects
+				.equals(this.application.convert(sample, String.class), this.defaults.convert(sample, String.class)));
+		});
 	}
 
 	private @Nullable Object convertWithService(@Nullable Object value, @Nullable TypeDescriptor source,
@@ -200,7 +251,7 @@ public final class RouteConversionService implements ConversionService {
 		return standard != null && standard.getClass() == converter.getClass();
 	}
 
-	static @Nullable TypeDescriptor elementOf(TypeDescriptor type) {
+	private static @Nullable TypeDescriptor elementOf(TypeDescriptor type) {
 		if (type.getType() == Optional.class) {
 			return new TypeDescriptor(type.getResolvableType().getGeneric(), null, type.getAnnotations());
 		}

@@ -40,6 +40,26 @@ public final class TokenLimit {
 	}
 
 	/**
+	 * Checks the token count of a payload in UTF-8 JSON. Its punctuation bounds the count,
+	 * and spares most large payloads the parsing.
+	 */
+	public static void checkJson(byte[] payload, Supplier<JsonParser> parsers) {
+		if (payload.length <= LEAST / 2) {
+			return;
+		}
+		long most = 1;
+		for (byte next : payload) {
+			most += (next == ',' || next == ':') ? 1 : (next == '{' || next == '[') ? 2 : 0;
+		}
+		if (most > LEAST) {
+			check(payload, parsers, false);
+		}
+		else {
+			Overdraft.CONVERSIONS.hold(most * BYTES_PER_TOKEN);
+		}
+	}
+
+	/**
 	 * Checks the token count of a payload. A malformed payload passes, since the actual
 	 * decoding reports it.
 	 * @param parsers creates a parser for the payload

@@ -14,7 +14,7 @@ public final class UnreadablePayloadException extends RuntimeException {
 
 	private final boolean valueFree;
 
-	private boolean noValue;
+	
 
 	UnreadablePayloadException(String message) {
 		this(message, null);
@@ -28,23 +28,6 @@ public final class UnreadablePayloadException extends RuntimeException {
 		super(message, null, false, false);
 		this.reason = reason;
 		this.valueFree = valueFree;
-	}
-
-	/**
-	 * Records that the payload was readable, and has failed only because it converts to
-	 * {@code null}.
-	 */
-	UnreadablePayloadException asNoValue() {
-		this.noValue = true;
-		return this;
-	}
-
-	/**
-	 * Whether the only problem is that the payload converts to {@code null}. An optional
-	 * parameter can accept that.
-	 */
-	boolean isNoValue() {
-		return this.noValue;
 	}
 
 	/** Whether this exception's message is known to contain no data of the payload. */

@@ -10,11 +10,10 @@ import java.util.Calendar;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
@@ -28,7 +27,6 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.gobridge.mqtt.route.json.JsonPayloadFormat;
-import org.assertj.core.api.Assertions;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
@@ -51,24 +49,22 @@ import org.springframework.core.convert.support.DefaultConversionService;
 import org.springframework.messaging.Message;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-/**
- * Tests guessed values: payload values that convert, but perhaps not as the publisher
- * meant, such as 21.5 read as a {@code long}. The handler still gets the value, and one
- * warning names the property.
- */
+/** The rules for values hold wherever Jackson can find a value, and for every kind of class. */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
-class GuessedValueTests {
-
-	private static final String CASE_KEY = "spring.jackson.mapper.accept-case-insensitive-properties=true";
+class PayloadShapeTests {
 
 	private static final String PLUG = "{'Time':'2026-07-01T07:17:52','ENERGY':{'Total':3.5}}";
 
-	private static final String NO_PROPERTY = "had members but set no property";
+	private static final String STRANGE = "{'s3cret':{'time':'2026-07-01T07:17:52'}}";
 
-	private static final String NO_OFFSET = "a time without an offset was read as UTC";
+	private static final String NO_PROPERTY = "no member matches a property";
+
+	private static final String NO_OFFSET = "a time has no offset";
 
 	private static final String NOT_A_BOOLEAN = "a number other than 0 and 1";
 
@@ -84,99 +80,103 @@ class GuessedValueTests {
 		application = new PayloadApplication(List.of());
 	}
 
-	/** Each kind of guess, in each kind of payload, as JSON and as CBOR. */
 	@ParameterizedTest
-	@MethodSource("guesses")
-	void aGuessIsAnnouncedOnceWithItsProperty(Class<?> type, String json, Object value, String problem,
-			CapturedOutput output) {
-		String name = type.getSimpleName();
+	@MethodSource("ambiguous")
+	void anAmbiguousValueIsRefusedWithItsProperty(Class<?> type, String json, String problem) {
 		String member = "{'value':" + json + "}";
-		List<Shape> shapes = List.of(new Shape(ResolvableType.forClass(type), json, name, (bare) -> bare),
-				new Shape(of(Box.class, type), member, "Box.value", (box) -> ((Box<?>) box).value),
-				new Shape(of(Bean.class, type), member, "Bean.value", (bean) -> ((Bean<?>) bean).value),
-				new Shape(of(Maybe.class, type), member, "Maybe.value", (maybe) -> ((Maybe<?>) maybe).value.get()),
-				new Shape(of(List.class, type), "[" + json + "]", "List<" + name + ">",
-						(list) -> ((List<?>) list).get(0)),
-				new Shape(of(Keyed.class, type), "{'values':{'s3cret':[" + json + "]}}", "Keyed.values",
-						(keyed) -> ((Keyed<?>) keyed).values.get("s3cret").get(0)),
-				new Shape(of(Typed.class, type), "{'value':" + json + ",'type':'typed'}", "Typed.value",
-						(typed) -> ((Typed<?>) typed).value));
+		List<Shape> shapes = List.of(new Shape(ResolvableType.forClass(type), json, type.getSimpleName()),
+				new Shape(of(Box.class, type), member, "'value'"), new Shape(of(Bean.class, type), member, "'value'"),
+				new Shape(of(Maybe.class, type), member, "'value'"),
+				new Shape(of(Box.class, type), "{'Value':" + json + "}", "'value'"),
+				new Shape(of(List.class, type), "[" + json + "]", "'[0]'"),
+				new Shape(of(Keyed.class, type), "{'values':{'s3cret':[" + json + "]}}", "'values[...][0]'"),
+				new Shape(of(Typed.class, type), "{'value':" + json + ",'type':'typed'}", "'value'"));
 		for (Shape shape : shapes) {
 			for (TestDelivery delivery : List.of(json(shape.json), cbor(shape.json))) {
-				List<String> lines = warnings(output,
-						() -> assertThat(application.readAll(shape.type.getType(), delivery, delivery)).map(shape.value)
-							.containsExactly(value, value));
-				assertThat(lines).as("%s as %s", shape.json, delivery.contentType())
-					.singleElement(InstanceOfAssertFactories.STRING)
-					.contains("For " + shape.property + " in the payload", problem, "runbooks.md#guessed-value")
-					.doesNotContain("s3cret", " " + json.replace("'", "") + " ");
+				assertThatExceptionOfType(MqttConversionException.class)
+					.as("%s as %s", shape.json, delivery.contentType())
+					.isThrownBy(() -> application.read(shape.type.getType(), delivery))
+					.withMessageContainingAll(shape.property, problem)
+					.withMessageNotContainingAny("s3cret", " " + json.replace("'", "") + " ");
 			}
 		}
 	}
 
-	static Stream<Arguments> guesses() {
-		return Stream.of(arguments(Date.class, "'2026-07-01T07:17:52'", UTC, NO_OFFSET),
-				arguments(Date.class, "'2026-07-01 07:17:52'", UTC, NO_OFFSET),
-				arguments(Timestamp.class, "'2026-07-01T07:17:52.000'", new Timestamp(UTC.getTime()), NO_OFFSET),
-				arguments(Date.class, "'2026-07-01'", Date.from(Instant.parse("2026-07-01T00:00:00Z")), NO_OFFSET),
-				arguments(Date.class, "1772359200", new Date(1772359200), "early in 1970"),
-				arguments(Instant.class, "1772359200000", Instant.ofEpochSecond(1772359200000L), "the year 9999"),
-				arguments(Boolean.class, "37", true, NOT_A_BOOLEAN),
-				arguments(Boolean.class, "-1", true, NOT_A_BOOLEAN),
-				arguments(Byte.class, "200", (byte) -56, "a negative byte"),
-				arguments(Boolean.class, "4294967296", true, NOT_A_BOOLEAN),
-				arguments(Long.class, "21.5", 21L, "the fraction was cut off"),
-				arguments(BigInteger.class, "21.5", BigInteger.valueOf(21), "the fraction was cut off"),
-				arguments(Power.class, "2", Power.STANDBY, "the position of a constant"),
-				arguments(Power.class, "'2'", Power.STANDBY, "the position of a constant"));
+	static Stream<Arguments> ambiguous() {
+		return Stream.of(arguments(Date.class, "'2026-07-01T07:17:52'", NO_OFFSET),
+				arguments(Date.class, "'2026-07-01 07:17:52'", NO_OFFSET),
+				arguments(Timestamp.class, "'2026-07-01T07:17:52.000'", NO_OFFSET),
+				arguments(Date.class, "'2026-07-01'", NO_OFFSET), arguments(Instant.class, "177235920000", "year 2286"),
+				arguments(Boolean.class, "37", NOT_A_BOOLEAN), arguments(Boolean.class, "-1", NOT_A_BOOLEAN),
+				arguments(Byte.class, "200", "does not fit a byte"), arguments(Boolean.class, "4294967296", NOT_A_BOOLEAN),
+				arguments(Long.class, "21.5", "fraction"), arguments(BigInteger.class, "21.5", "fraction"),
+				arguments(Double.class, "'70F'", "a unit"), arguments(Float.class, "1e39", "out of range"),
+				arguments(Power.class, "2", "any constant"), arguments(Power.class, "'2'", "any constant"));
 	}
 
 	@ParameterizedTest
 	@MethodSource
-	void aGuessInAnUnusualPlaceIsAnnounced(Type type, String payload, String property, String problem,
-			CapturedOutput output) {
-		assertThat(warnings(output, () -> application.read(type, text(payload))))
-			.singleElement(InstanceOfAssertFactories.STRING)
-			.contains("For " + property + " in the payload", problem)
-			.doesNotContain("s3cret", "2026");
+	void aValueInAnUnusualPlaceIsRefused(Type type, String payload, String property, String problem) {
+		assertThatExceptionOfType(MqttConversionException.class).isThrownBy(() -> application.read(type, text(payload)))
+			.withMessageContainingAll(property, problem)
+			.withMessageNotContainingAny("s3cret", "2026");
 	}
 
-	static Stream<Arguments> aGuessInAnUnusualPlaceIsAnnounced() {
+	static Stream<Arguments> aValueInAnUnusualPlaceIsRefused() {
 		return Stream.of(arguments(boolean.class, "2", "boolean", NOT_A_BOOLEAN),
 				arguments(Date.class, "2026-07-01T07:17:52", "Date", NO_OFFSET),
 				arguments(Calendar.class, "'2026-07-01 07:17:52'\0", "Calendar", NO_OFFSET),
-				arguments(Odd.class, "{'locks':[1,0,3]}", "Odd.locks", NOT_A_BOOLEAN),
-				arguments(Odd.class, "{'counts':[1,2.5]}", "Odd.counts", "fraction"),
-				arguments(Odd.class, "{'notes':{'2026-07-01T07:17:52':'s3cret'}}", "Odd.notes", NO_OFFSET),
-				arguments(Odd.class, "{'patterned':'01.07.2026 07:17'}", "Odd.patterned", NO_OFFSET),
-				arguments(Odd.class, "{'count':[2.5]}", "Count", "fraction"),
+				arguments(Odd.class, "{'locks':[1,0,3]}", "locks[2]", NOT_A_BOOLEAN),
+				arguments(Odd.class, "{'counts':[1,2.5]}", "counts[1]", "fraction"),
+				arguments(Odd.class, "{'notes':{'2026-07-01T07:17:52':'s3cret'}}", "notes", NO_OFFSET),
+				arguments(Odd.class, "{'count':[2.5]}", "count[0]", "fraction"),
 				arguments(OptionalInt.class, "2.5", "OptionalInt", "fraction"),
-				arguments(Unwrapping.class, "{'open':3,'name':'s3cret'}", "Lock.open", NOT_A_BOOLEAN));
+				arguments(Unwrapping.class, "{'open':3,'name':'s3cret'}", "open", NOT_A_BOOLEAN),
+				arguments(Sensor[].class, STRANGE, "[time, energy] in Sensor", "neither an array"),
+				arguments(Tree.class, "{'Next':".repeat(40) + "{}" + "}".repeat(40), "next", "exact names"));
 	}
 
 	@ParameterizedTest
 	@MethodSource
-	void anObjectThatSetsNoPropertyIsAnnounced(Type type, String payload, String name, String remedy,
-			CapturedOutput output) {
+	void anInexactNameFillsEveryKindOfClass(Type type, String inexact, String exact, CapturedOutput output) {
+		assertThat(warnings(output, () -> {
+			Object expected = application.read(type, json(exact));
+			for (TestDelivery delivery : List.of(json(inexact), cbor(inexact), text(inexact + "\0"))) {
+				assertThat(application.read(type, delivery)).usingRecursiveComparison().isEqualTo(expected);
+			}
+		})).isEmpty();
+	}
+
+	static Stream<Arguments> anInexactNameFillsEveryKindOfClass() {
+		String plug = PLUG.toLowerCase(Locale.ROOT).replace("01t07", "01T07");
+		return Stream.of(arguments(Sensor.class, PLUG, plug), arguments(Tolerant.class, PLUG, plug),
+				arguments(Bean.class, "{'Value':{'A':[{'value':1}]}}", "{'value':{'A':[{'value':1}]}}"),
+				arguments(Built.class, "{'Name':'a'}", "{'name':'a'}"),
+				arguments(Typed.class, "{'type':'typed','Value':1}", "{'type':'typed','value':1}"),
+				arguments(Command.class, "{'Level':1,'type':'dim'}", "{'type':'dim','level':1}"),
+				arguments(Command.class, "{'LEVEL':2,'type':'dim','level':1}", "{'type':'dim','level':1}"),
+				arguments(Unwrapping.class, "{'Open':true,'NAME':'a'}", "{'open':true,'name':'a'}"),
+				arguments(Sensor[].class, "[" + PLUG + "," + plug + "]", "[" + plug + "," + plug + "]"),
+				arguments(Sensor[].class, PLUG, "[" + plug + "]"));
+	}
+
+	@ParameterizedTest
+	@MethodSource
+	void anObjectThatSetsNoPropertyIsLoggedOnce(Type type, String payload, String properties, CapturedOutput output) {
 		for (TestDelivery delivery : List.of(json(payload), cbor(payload), text(payload + "\0"))) {
 			assertThat(warnings(output, () -> application.readAll(type, delivery, delivery)))
 				.singleElement(InstanceOfAssertFactories.STRING)
-				.contains("For " + name + " in the payload", NO_PROPERTY, remedy)
-				.doesNotContain("s3cret", "ENERGY", "2026");
+				.contains(NO_PROPERTY, properties)
+				.doesNotContain("s3cret", "2026");
 		}
 	}
 
-	static Stream<Arguments> anObjectThatSetsNoPropertyIsAnnounced() {
-		return Stream.of(arguments(Sensor.class, PLUG, "Sensor", "[energy, time]. Set " + CASE_KEY),
-				arguments(Tolerant.class, PLUG, "Tolerant", "[time]. Set " + CASE_KEY),
-				arguments(Bean.class, "{'Value':1}", "Bean", CASE_KEY),
-				arguments(Built.class, "{'Name':'a'}", "Built", CASE_KEY),
-				arguments(Typed.class, "{'type':'typed','Value':1}", "Typed", CASE_KEY),
-				arguments(Command.class, "{'Level':1,'type':'dim'}", "Dim", CASE_KEY),
-				arguments(of(List.class, Sensor.class).getType(), "[" + PLUG + "]", "Sensor", CASE_KEY),
-				arguments(Sensor[].class, "[" + PLUG + "]", "Sensor", CASE_KEY),
-				arguments(Sensor.class, "{'s3cret':{'time':'2026-07-01T07:17:52'}}", "Sensor", "has [energy, time]"),
-				arguments(Hidden.class, "{'celsius':21.5}", "Hidden", "does not see the fields [celsius]"));
+	static Stream<Arguments> anObjectThatSetsNoPropertyIsLoggedOnce() {
+		return Stream.of(arguments(Sensor.class, STRANGE, "[time, energy] in Sensor"),
+				arguments(Built.class, STRANGE, "[name] in Built"),
+				arguments(Command.class, "{'s3cret':1,'type':'dim'}", "[level] in Dim"),
+				arguments(Sensor[].class, "[" + STRANGE + "]", "in Sensor"),
+				arguments(Hidden.class, "{'celsius':21.5}", "no setters in Hidden"));
 	}
 
 	@Test
@@ -187,9 +187,9 @@ class GuessedValueTests {
 			assertThat(warnings(output, () -> {
 				handler.handle(json("{'time':'2026-07-01T07:17:52'}"), new TestAcknowledgment());
 				for (int i = 0; i < 50; i++) {
-					handler.handle(json(PLUG), new TestAcknowledgment());
-				}
-			})).singleElement(InstanceOfAssertFactories.STRING).contains(CASE_KEY);
+					handler.handle(json(STRANGE), new TestAcknowledgment());
+}
+})).singleElement(InstanceOfAssertFactories.STRING).contains(NO_PROPERTY);
 		}
 		assertThat(this.handled).filteredOn(new Sensor(null, null)::equals).hasSize(4 * 50);
 	}
@@ -206,11 +206,11 @@ class GuessedValueTests {
 		return Stream.of(arguments(Sensor.class, "{}"), arguments(Sensor.class, "{'time':null,'rssi':1}"),
 				arguments(Sensor.class, "{'rssi':1,'energy':{},'lqi':[2]}"),
 				arguments(Sensor.class, "{'a':1,'time':'2026-07-01T07:17:52','z':2}"),
-				arguments(Sensor.class, "{'time':'2026-07-01T07:17:52Z'}"), arguments(Map.class, PLUG),
+				 arguments(Map.class, PLUG),
 				arguments(JsonNode.class, PLUG), arguments(Sensor[].class, "[]"),
 				arguments(Sensor[].class, "[{},null]"), arguments(Map[].class, "[" + PLUG + "]"),
 				arguments(Anything.class, PLUG), arguments(Delegating.class, PLUG), arguments(Signal.class, PLUG),
-				arguments(Hidden.class, PLUG), arguments(Command.class, "{'type':'dim'}"),
+				arguments(Odd.class, "{'patterned':'01.07.2026 07:17'}"), arguments(Command.class, "{'type':'dim'}"),
 				arguments(Command.class, "{'type':'stop','by':'me'}"),
 				arguments(Command.class, "{'level':null,'type':'dim','by':'me'}"),
 				arguments(Tolerant.class, "{'at':null,'by':'me'}"), arguments(Built.class, "{'name':null,'by':'me'}"),
@@ -227,7 +227,7 @@ class GuessedValueTests {
 
 	@Test
 	void theRemediesWork(CapturedOutput output) {
-		try (PayloadApplication advised = new PayloadApplication(List.of(), CASE_KEY,
+		try (PayloadApplication advised = new PayloadApplication(List.of(), "spring.jackson.mapper.accept-case-insensitive-properties=true",
 				"spring.jackson.time-zone=America/Los_Angeles")) {
 			assertThat(warnings(output, () -> {
 				assertThat(advised.read(Sensor.class, json(PLUG)))
@@ -242,32 +242,12 @@ class GuessedValueTests {
 	}
 
 	@Test
-	void manyGuessesOfOneKindAreCutShortAndHideNoOther(CapturedOutput output) {
-		String payload = "abcdefghijkl".chars()
-			.mapToObj((name) -> "'" + (char) name + "':1.5")
-			.collect(Collectors.joining(",", "{", ",'open':2}"));
-		List<String> lines = warnings(output, () -> application.read(Wide.class, json(payload)));
-		assertThat(lines).hasSize(11).last(InstanceOfAssertFactories.STRING).contains("Wide.open");
-	}
-
-	@Test
-	void eachAnnotatedRouteKeepsItsOwnWarnings() throws Exception {
-		try (PayloadApplication annotated = new PayloadApplication(List.of(Annotated.class))) {
-			List<String> routes = List.of("first", "second", "choosing");
-			annotated.handler("first").handle(json(PLUG), new TestAcknowledgment());
-			annotated.handler("choosing").handle(json(PLUG), new TestAcknowledgment());
-			assertThat(routes).map((id) -> annotated.registration(id).content().warnings().all().size())
-				.containsExactly(1, 0, 1);
-		}
-	}
-
-	@Test
 	void repliesAreAnnouncedOnceForEachType(CapturedOutput output) {
 		PayloadReader replies = new PayloadReader(new DefaultConversionService(), List.of(),
 				new JsonPayloadFormat(JsonMapper.shared()));
 		assertThat(warnings(output, () -> {
 			for (Class<?> type : List.of(Sensor.class, Tolerant.class, Sensor.class)) {
-				replies.read(json(PLUG), type);
+				replies.read(json(STRANGE), type);
 			}
 		})).hasSize(2).allMatch((line) -> line.contains("An MQTT request"));
 	}
@@ -275,7 +255,7 @@ class GuessedValueTests {
 	/** The warnings that an action logs. */
 	static List<String> warnings(CapturedOutput output, ThrowingCallable action) {
 		int before = output.getOut().length();
-		Assertions.assertThatCode(action).doesNotThrowAnyException();
+		assertThatCode(action).doesNotThrowAnyException();
 		return output.getOut()
 			.substring(before)
 			.lines()
@@ -318,21 +298,7 @@ class GuessedValueTests {
 		this.handled.addAll(sensors);
 	}
 
-	private record Shape(ResolvableType type, String json, String property, Function<Object, Object> value) {
-	}
-
-	@MqttRoute(id = "choosing", topic = "dev/+/state")
-	static class Annotated {
-
-		@MqttRoute(id = "first", topic = "dev/+/state")
-		@MqttRoute(id = "second", topic = "other/+/state")
-		void store(Sensor sensor) {
-		}
-
-		@MqttHandler
-		void choose(Sensor sensor) {
-		}
-
+	private record Shape(ResolvableType type, String json, String property) {
 	}
 
 	record Box<T>(T value) {
@@ -467,7 +433,7 @@ class GuessedValueTests {
 
 	}
 
-	record Wide(int a, int b, int c, int d, int e, int f, int g, int h, int i, int j, int k, int l, boolean open) {
+	record Tree(Tree next) {
 	}
 
 }

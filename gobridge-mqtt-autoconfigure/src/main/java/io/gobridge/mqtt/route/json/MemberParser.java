@@ -1,0 +1,172 @@
+package io.gobridge.mqtt.route.json;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import io.gobridge.mqtt.route.payload.RefusedValueException;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.TokenStreamContext;
+import tools.jackson.core.sym.PropertyNameMatcher;
+import tools.jackson.core.util.JsonParserDelegate;
+import tools.jackson.core.util.JsonParserSequence;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.util.TokenBuffer;
+
+/**
+ * Shows Jackson the members of one object under the names of the properties that they
+ * fill. Members pass straight through until one matches inexactly. The rest of the object
+ * is then buffered, since an exact name wins even if it comes later.
+ */
+final class MemberParser extends JsonParserDelegate {
+
+	/** Each buffered object holds a copy of the objects within it. */
+	private static final int MAX_BUFFERED = 32;
+
+	private final DeserializationContext context;
+
+	private final MemberNames names;
+
+	private final boolean[] filled;
+
+	/** The parser's context for the object, or {@code null} once it is buffered. */
+	private @Nullable TokenStreamContext object;
+
+	private boolean matched;
+
+	private boolean unused;
+
+	/** Takes a parser at the start of an object, or at the name of one of its members. */
+	MemberParser(JsonParser parser, DeserializationContext context, MemberNames names) {
+		super(parser);
+		this.context = context;
+		this.names = names;
+		this.filled = new boolean[names.properties.size()];
+		this.object = parser.streamReadContext();
+		if (parser instanceof JsonParserSequence && parser.hasToken(JsonToken.PROPERTY_NAME)) {
+			// The members before a type id come from a buffer, which has another context.
+			bufferRest();
+		}
+		else {
+			look();
+		}
+	}
+
+	static JsonParser unwrap(JsonParser parser) {
+		return (parser instanceof MemberParser members) ? members.delegate : parser;
+	}
+
+	/** Creates a buffer for an object. The caller ends its count in the findings. */
+	static TokenBuffer buffer(JsonParser parser, DeserializationContext context) {
+		if (++RuleContext.findings(context).buffered > MAX_BUFFERED) {
+			throw new RefusedValueException("more than " + MAX_BUFFERED + " nested objects differ from their classes. "
+					+ "Give the classes the publisher's exact names and nesting");
+		}
+		return context.bufferForInputBuffering(parser);
+	}
+
+	/** Ends the object, and returns whether it had members and none has matched. */
+	boolean end() {
+		if (this.object == null) {
+			RuleContext.findings(this.context).buffered--;
+		}
+		return this.unused && !this.matched && !this.names.isMarker();
+	}
+
+	@Override
+	public JsonToken nextToken() {
+		JsonToken token = this.delegate.nextToken();
+		return (token == JsonToken.PROPERTY_NAME && look()) ? currentToken() : token;
+	}
+
+	@Override
+	public @Nullable String nextName() {
+		return (nextToken() == JsonToken.PROPERTY_NAME) ? currentName() : null;
+	}
+
+	@Override
+	public int nextNameMatch(PropertyNameMatcher matcher) {
+		int match = this.delegate.nextNameMatch(matcher);
+		return look() ? currentNameMatch(matcher) : match;
+	}
+
+	/** Looks at the current token, and returns whether it has been replaced. */
+	private boolean look() {
+		if (this.delegate.streamReadContext() != this.object || !this.delegate.hasToken(JsonToken.PROPERTY_NAME)
+				|| !isInexact(this.delegate.currentName())) {
+			return false;
+		}
+		bufferRest();
+		return true;
+	}
+
+	/** Whether a member may fill a property of another name. Records any other member. */
+	private boolean isInexact(String member) {
+		Integer property = this.names.exact(member);
+		if (property == null) {
+			if (!this.names.similar(member).isEmpty()
+					&& this.context.getAttribute(PayloadJsonReader.Purpose.class) != PayloadJsonReader.Purpose.ALIAS) {
+				return true;
+			}
+			skip(member);
+		}
+		else if (property != MemberNames.IGNORED) {
+			this.filled[property] = true;
+			this.matched = true;
+		}
+		return false;
+	}
+
+	private void skip(String member) {
+		this.unused = true;
+		this.names.checkUnused(member);
+	}
+
+	private void bufferRest() {
+		JsonParser parser = this.delegate;
+		TokenBuffer rest = buffer(parser, this.context);
+		rest.writeStartObject();
+		List<Map.Entry<String, TokenBuffer>> inexact = new ArrayList<>();
+		for (; parser.hasToken(JsonToken.PROPERTY_NAME); parser.nextToken()) {
+			String member = parser.currentName();
+			TokenBuffer target = rest;
+			if (isInexact(member)) {
+				target = this.context.bufferForInputBuffering(parser);
+				inexact.add(Map.entry(member, target));
+				parser.nextToken();
+			}
+			target.copyCurrentStructure(parser);
+		}
+		Set<Integer> taken = new HashSet<>();
+		for (Map.Entry<String, TokenBuffer> member : inexact) {
+			rest.writeName(rename(member.getKey(), taken));
+			rest.append(member.getValue());
+		}
+		rest.writeEndObject();
+		this.object = null;
+		this.delegate = rest.asParserOnFirstToken(this.context, parser);
+		this.delegate.nextToken();
+	}
+
+	private String rename(String member, Set<Integer> taken) {
+		List<Integer> unset = this.names.similar(member).stream().filter((index) -> !this.filled[index]).toList();
+		if (unset.isEmpty()) {
+			skip(member);
+			return member;
+		}
+		String property = this.names.properties.get(unset.get(0));
+		if (unset.size() > 1 || !taken.add(unset.get(0))) {
+			throw new RefusedValueException(((unset.size() > 1) ? "a member could fill several properties, such as '"
+					: "several members could fill the property '") + property
+					+ "'. Give it the publisher's exact name, with @JsonProperty");
+		}
+		this.matched = true;
+		RuleContext.findings(this.context).renamed = true;
+		return property;
+	}
+
+}

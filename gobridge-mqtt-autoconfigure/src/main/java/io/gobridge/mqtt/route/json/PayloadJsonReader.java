@@ -1,0 +1,77 @@
+package io.gobridge.mqtt.route.json;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.gobridge.mqtt.route.payload.RefusedValueException;
+import io.gobridge.mqtt.route.payload.Reinterpreted;
+import io.gobridge.mqtt.runtime.LogText;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.cfg.DateTimeFeature;
+
+/** Reads payloads of one type, by the {@link ValueRules}. Thread-safe. */
+final class PayloadJsonReader {
+
+	private static final Logger logger = LoggerFactory.getLogger(PayloadJsonReader.class);
+
+	final ObjectReader jackson;
+
+	private final boolean adjustsOffsets;
+
+	private final String owner;
+
+	private final AtomicBoolean logged = new AtomicBoolean();
+
+	/**
+	 * Creates the reader.
+	 * @param jackson a reader of the mapper that has the rules
+	 * @param adjustsOffsets whether the application's mapper moves times to its zone
+	 */
+	PayloadJsonReader(ObjectReader jackson, boolean adjustsOffsets, String owner) {
+		this.jackson = jackson;
+		this.adjustsOffsets = adjustsOffsets;
+		this.owner = owner;
+	}
+
+	/** Returns the value, which may be {@link Reinterpreted}. */
+	@Nullable Object read(byte[] payload) {
+		Object value = this.jackson.readValue(payload);
+		if (!(value instanceof RuleContext.Findings found)) {
+			return value;
+		}
+		if (found.unmatched != null && !this.logged.get() && this.logged.compareAndSet(false, true)) {
+			logger.warn("{} got an object of which no member matches a property: there are {}. It is handled as a "
+					+ "partial update, and this is logged once", LogText.escaped(this.owner), found.unmatched.describe());
+		}
+		return (found.value == null || !(found.retimed || found.renamed)) ? found.value
+				: new Reinterpreted(found.value, () -> found.retimed ? read(payload, Purpose.KEY) : found.value,
+						() -> found.renamed ? readAlias(payload) : null);
+	}
+
+	private @Nullable Object readAlias(byte[] payload) {
+		try {
+			return read(payload, Purpose.ALIAS);
+		}
+		catch (JacksonException | RefusedValueException ex) {
+			return null;
+		}
+	}
+
+	private @Nullable Object read(byte[] payload, Purpose purpose) {
+		ObjectReader reader = this.jackson.withAttribute(Purpose.class, purpose);
+		Object value = (this.adjustsOffsets ? reader.with(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE) : reader)
+			.readValue(payload);
+		return (value instanceof RuleContext.Findings found) ? found.value : value;
+	}
+
+	/** The readings of a {@link Reinterpreted} payload, as an attribute of their reader. */
+	enum Purpose {
+
+		KEY, ALIAS
+
+	}
+
+}

@@ -1,0 +1,114 @@
+package io.gobridge.mqtt.route.json;
+
+import java.text.DateFormat;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.OffsetTime;
+import java.time.ZoneId;
+import java.util.Calendar;
+import java.util.Date;
+
+import com.fasterxml.jackson.annotation.JsonFormat;
+import io.gobridge.mqtt.route.payload.TimeRules;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.BeanProperty;
+import tools.jackson.databind.DatabindException;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.deser.std.DelegatingDeserializer;
+import tools.jackson.databind.util.StdDateFormat;
+
+/**
+ * Applies the {@link TimeRules} to a property, unless the application has set its pattern
+ * or unit. Also reads a time that has a space in place of its T.
+ */
+final class TimeRule extends DelegatingDeserializer {
+
+	private final JsonFormat.Value format;
+
+	private final boolean unitIsSet;
+
+	TimeRule(ValueDeserializer<?> deserializer, JsonFormat.Value format, boolean unitIsSet) {
+		super(deserializer);
+		this.format = format;
+		this.unitIsSet = unitIsSet || format.getFeature(JsonFormat.Feature.READ_DATE_TIMESTAMPS_AS_NANOSECONDS) != null;
+	}
+
+	@Override
+	protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> deserializer) {
+		return new TimeRule(deserializer, this.format, this.unitIsSet);
+	}
+
+	@Override
+	public ValueDeserializer<?> createContextual(DeserializationContext context, @Nullable BeanProperty property) {
+		return new TimeRule(super.createContextual(context, property).getDelegatee(),
+				findFormatOverrides(context, property, handledType()), this.unitIsSet);
+	}
+
+	@Override
+	public @Nullable Object deserialize(JsonParser parser, DeserializationContext context) {
+		boolean string = parser.hasToken(JsonToken.VALUE_STRING);
+		if (!string && !parser.currentToken().isNumeric()) {
+			return super.deserialize(parser, context);
+		}
+		Class<?> type = handledType();
+		String text = parser.getString().strip();
+		boolean number = TimeRules.isNumber(text);
+		if (number || (type != Instant.class && type != LocalDateTime.class)) {
+			RuleContext.findings(context).retimed = true;
+			if (context.getAttribute(PayloadJsonReader.Purpose.class) != null) {
+				try {
+					return usual(parser, context, text);
+				}
+				catch (JacksonException | DateTimeException ex) {
+					// No key was ever made from a time that Jackson refuses.
+				}
+			}
+		}
+		if (type == OffsetTime.class || (string && hasPattern(context, number)) || (number
+				&& (this.unitIsSet || !context.isEnabled(DateTimeFeature.READ_DATE_TIMESTAMPS_AS_NANOSECONDS)))) {
+			return usual(parser, context, text);
+		}
+		return TimeRules.read(type, text, zone(context), () -> usual(parser, context, text));
+	}
+
+	/** Whether the application has said how text is read. */
+	private boolean hasPattern(DeserializationContext context, boolean number) {
+		if (this.format.hasPattern()) {
+			return true;
+		}
+		if (Date.class.isAssignableFrom(handledType()) || Calendar.class.isAssignableFrom(handledType())) {
+			DateFormat dates = context.getConfig().getDateFormat();
+			return !(dates instanceof StdDateFormat) || (!number && dates.getTimeZone() != null
+					&& !dates.getTimeZone().hasSameRules(context.getTimeZone()));
+		}
+		return !number && context.isEnabled(DateTimeFeature.USE_TIME_ZONE_FOR_LENIENT_DATE_PARSING);
+	}
+
+	private @Nullable ZoneId zone(DeserializationContext context) {
+		if (this.format.hasTimeZone()) {
+			return this.format.getTimeZone().toZoneId();
+		}
+		return context.getConfig().hasExplicitTimeZone() ? context.getTimeZone().toZoneId() : null;
+	}
+
+	/** The space is only replaced after a refusal, since a module may have set a pattern. */
+	private Object usual(JsonParser parser, DeserializationContext context, String text) {
+		try {
+			return super.deserialize(parser, context);
+		}
+		catch (DatabindException refusal) {
+			String standard = TimeRules.withT(text);
+			if (standard.equals(text)) {
+				throw refusal;
+			}
+			return super.deserialize(ValueRules.parserOf(standard, context), context);
+		}
+	}
+
+}

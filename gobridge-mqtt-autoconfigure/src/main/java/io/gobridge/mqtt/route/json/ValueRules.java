@@ -1,0 +1,205 @@
+package io.gobridge.mqtt.route.json;
+
+import java.time.Duration;
+import java.time.OffsetTime;
+import java.time.temporal.Temporal;
+import java.util.Calendar;
+import java.util.Date;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+import com.fasterxml.jackson.annotation.JsonFormat;
+import io.gobridge.mqtt.route.payload.RefusedValueException;
+import io.gobridge.mqtt.route.payload.TimeRules;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.Base64Variants;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DatabindException;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.KeyDeserializer;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.cfg.DeserializationContexts;
+import tools.jackson.databind.cfg.MapperBuilder;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.deser.bean.BeanDeserializerBase;
+import tools.jackson.databind.deser.jdk.EnumDeserializer;
+import tools.jackson.databind.deser.std.DelegatingDeserializer;
+import tools.jackson.databind.type.ArrayType;
+import tools.jackson.databind.type.CollectionType;
+import tools.jackson.databind.util.TokenBuffer;
+
+import org.springframework.util.ClassUtils;
+
+/**
+ * Puts the rules for payloads around Jackson's own deserializers, in a copy of the
+ * application's mapper. Jackson's switches cannot express them: the one against fractions
+ * refuses 21.0, and the one for milliseconds reads seconds as 1970.
+ */
+final class ValueRules extends ValueDeserializerModifier {
+
+	private static final long serialVersionUID = 1L;
+
+	private final transient Predicate<String> configured;
+
+	private ValueRules(Predicate<String> configured) {
+		this.configured = configured;
+	}
+
+	/**
+	 * Copies a mapper.
+	 * @param configured whether the application has set a property below
+	 * {@code spring.jackson}. A mapper does not show that a default was chosen
+	 */
+	static ObjectMapper addTo(ObjectMapper mapper, Predicate<String> configured) {
+		MapperBuilder<?, ?> builder = mapper.rebuild();
+		DeserializationConfig config = mapper.deserializationConfig();
+		// A modifier on the factory runs after those of all modules, so the application's
+		// modifiers still see Jackson's own deserializers.
+		builder.deserializerFactory(builder.deserializerFactory().withDeserializerModifier(new ValueRules(configured)));
+		if (builder.deserializationContexts().getClass() == DeserializationContexts.DefaultImpl.class) {
+			builder.deserializationContexts(new RuleContext.Factory(null, null, null));
+		}
+		if (!config.hasExplicitTimeZone() && !configured.test("datatype.datetime.adjust-dates-to-context-time-zone")) {
+			builder.disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE);
+		}
+		if (config.getBase64Variant() == Base64Variants.getDefaultVariant()) {
+			builder.defaultBase64Variant(config.getBase64Variant().withPaddingAllowed());
+		}
+		return builder.enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS, DeserializationFeature.WRAP_EXCEPTIONS)
+			.build();
+	}
+
+	private static boolean isJacksons(Object deserializer) {
+		return deserializer.getClass().getName().startsWith("tools.jackson.databind.");
+	}
+
+	@Override
+	public ValueDeserializer<?> modifyDeserializer(DeserializationConfig config, BeanDescription.Supplier description,
+			ValueDeserializer<?> deserializer) {
+		Class<?> type = description.getBeanClass();
+		if (deserializer instanceof BeanDeserializerBase) {
+			IgnoredAnnotations.checkDeserializers(config, description.get());
+			// Jackson passes an inner class its outer object only if it sees its own deserializer.
+			return ClassUtils.isInnerClass(type) ? deserializer : new MemberRule(deserializer, description.get(), config);
+		}
+		if (!isJacksons(deserializer)) {
+			return deserializer;
+		}
+		if (TimeRules.appliesTo(type) || type == OffsetTime.class) {
+			return new TimeRule(deserializer, JsonFormat.Value.empty(),
+					this.configured.test("datatype.datetime.read-date-timestamps-as-nanoseconds"));
+		}
+		return numbers(type, deserializer);
+	}
+
+	private ValueDeserializer<?> numbers(Class<?> type, ValueDeserializer<?> deserializer) {
+		return NumberRule.around(deserializer, type, this.configured.test("deserialization.accept-float-as-int"));
+	}
+
+	@Override
+	public ValueDeserializer<?> modifyEnumDeserializer(DeserializationConfig config, JavaType type,
+			BeanDescription.Supplier description, ValueDeserializer<?> deserializer) {
+		if (deserializer.getClass() != EnumDeserializer.class) {
+			return deserializer;
+		}
+		IgnoredAnnotations.checkDeserializers(config, description.get());
+		return new EnumRule((EnumDeserializer) deserializer, config, this.configured);
+	}
+
+	@Override
+	public ValueDeserializer<?> modifyArrayDeserializer(DeserializationConfig config, ArrayType type,
+			BeanDescription.Supplier description, ValueDeserializer<?> deserializer) {
+		return (type.getContentType().isPrimitive() && isJacksons(deserializer))
+				? numbers(type.getRawClass(), deserializer) : list(config, deserializer);
+	}
+
+	@Override
+	public ValueDeserializer<?> modifyCollectionDeserializer(DeserializationConfig config, CollectionType type,
+			BeanDescription.Supplier description, ValueDeserializer<?> deserializer) {
+		return list(config, deserializer);
+	}
+
+	private ValueDeserializer<?> list(DeserializationConfig config, ValueDeserializer<?> deserializer) {
+		return (isJacksons(deserializer) && !config.isEnabled(DeserializationFeature.ACCEPT_SINGLE_VALUE_AS_ARRAY)
+				&& !this.configured.test("deserialization.accept-single-value-as-array")) ? new ListRule(deserializer)
+						: deserializer;
+	}
+
+	@Override
+	public KeyDeserializer modifyKeyDeserializer(DeserializationConfig config, JavaType type, KeyDeserializer keys) {
+		// Jackson would misread keys of these types, whereas it only refuses too many of the others.
+		boolean misread = Stream.of(Date.class, Calendar.class, Byte.class, Float.class, Double.class)
+			.anyMatch(type::isTypeOrSubTypeOf);
+		if (!isJacksons(keys) || !(misread || type.isEnumType() || type.isTypeOrSubTypeOf(Temporal.class)
+				|| type.hasRawClass(Duration.class))) {
+			return keys;
+		}
+		return new KeyDeserializer() {
+
+			@Override
+			public @Nullable Object deserializeKey(String key, DeserializationContext context) {
+				try {
+					return misread ? asValue(key, context) : keys.deserializeKey(key, context);
+				}
+				catch (DatabindException ex) {
+					return asValue(key, context);
+				}
+			}
+
+			private Object asValue(String key, DeserializationContext context) {
+				return context.readValue(parserOf(key, context), type);
+			}
+
+		};
+	}
+
+	/** Returns a parser that is at a string. */
+	static JsonParser parserOf(String text, DeserializationContext context) {
+		TokenBuffer buffer = context.bufferForInputBuffering();
+		buffer.writeString(text);
+		return buffer.asParserOnFirstToken(context);
+	}
+
+	/** Reads one object as a list of one. */
+	private static final class ListRule extends DelegatingDeserializer {
+
+		ListRule(ValueDeserializer<?> deserializer) {
+			super(deserializer);
+		}
+
+		@Override
+		protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> deserializer) {
+			return new ListRule(deserializer);
+		}
+
+		@Override
+		public Object deserialize(JsonParser parser, DeserializationContext context) {
+			// The elements have no member of the enclosing object, so they bypass its parser.
+			if (!parser.hasToken(JsonToken.START_OBJECT)) {
+				return this._delegatee.deserialize(MemberParser.unwrap(parser), context);
+			}
+			RuleContext.Findings findings = RuleContext.findings(context);
+			TokenBuffer array = MemberParser.buffer(parser, context);
+			array.writeStartArray();
+			array.copyCurrentStructure(parser);
+			array.writeEndArray();
+			findings.unmatched = null;
+			Object list = this._delegatee.deserialize(array.asParserOnFirstToken(context, parser), context);
+			findings.buffered--;
+			if (findings.unmatched != null) {
+				throw new RefusedValueException("an object is neither an array nor one of its elements, which have "
+						+ findings.unmatched.describe() + ". Declare a type with the publisher's nesting");
+			}
+			return list;
+		}
+
+	}
+
+}
