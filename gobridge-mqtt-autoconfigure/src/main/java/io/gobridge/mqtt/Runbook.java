@@ -42,7 +42,6 @@ public enum Runbook {
 	DEAD_LETTERS_GROWING,
 
 	/** A route reads a value that its publisher may not have meant. */
-	GUESSED_VALUE,
 
 	/** A store has no room for another record. */
 	STORE_FULL,

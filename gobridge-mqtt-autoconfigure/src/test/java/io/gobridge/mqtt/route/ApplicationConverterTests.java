@@ -8,12 +8,9 @@ import java.util.Optional;
 
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.convert.ConversionService;
@@ -37,35 +34,25 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  * Tests when an application's converters are given empty payloads, or JSON that Jackson
  * has refused.
  */
-@ExtendWith(OutputCaptureExtension.class)
+
 class ApplicationConverterTests {
 
 	private static final String REFUSED = "{\"id\":\"a\",\"battery\":\"secret\"}";
 
-	private static final String REMEDY = "WebMvcConfigurer.addFormatters";
-
 	private static final TestDelivery EMPTY = of("");
 
 	@ParameterizedTest
-	@ValueSource(classes = { ConverterBean.class, FormatterBean.class })
-	void aBeanThatGetsRefusedJsonIsNamedOncePerRoute(Class<?> configuration, CapturedOutput output) throws Exception {
+	@ValueSource(classes = { ConverterBean.class, FormatterBean.class, ServiceBean.class })
+	void aConverterGetsFaultyJsonOnlyUnderAnotherContentType(Class<?> configuration) throws Exception {
 		try (PayloadApplication application = new PayloadApplication(List.of(configuration))) {
 			assertThat(application.readAll(Device.class, of("a"), of("\"a\""), of("{\"id\":\"a\",\"battery\":0}")))
 				.containsOnly(new Device("a", 0));
-			assertThat(output.getAll()).doesNotContain(REMEDY);
-			assertThat(application.readAll(Device.class, of(REFUSED), of(REFUSED)))
-				.containsOnly(new Device(REFUSED, 0));
-			assertThat(output.getAll()).containsOnlyOnce(REMEDY)
-				.contains("MQTT route 'route-2'", "the bean 'deviceById'", "'battery'")
-				.doesNotContain("secret");
-		}
-	}
-
-	@Test
-	void aConverterOfTheConversionServiceIsNamedByItsClass(CapturedOutput output) throws Exception {
-		try (PayloadApplication application = new PayloadApplication(List.of(ServiceBean.class))) {
-			application.read(Device.class, of(REFUSED));
-			assertThat(output.getAll()).contains(DeviceById.class.getName(), REMEDY);
+			for (String faulty : List.of(REFUSED, "{\"id\":\"a", "{\"id\":\"a\",\"battery\":0.5}")) {
+				assertThatExceptionOfType(MqttConversionException.class)
+					.isThrownBy(() -> application.read(Device.class, of(faulty)));
+				assertThat(application.read(Device.class, of(faulty).withContentType("text/x-device")))
+					.isEqualTo(new Device(faulty, 0));
+			}
 		}
 	}
 

@@ -182,12 +182,11 @@ class ContentEncodingTests {
 	}
 
 	@Test
-	void withoutTheSettingTheErrorNamesItAndNoConverter() {
+	void withoutTheSettingTheErrorNamesIt() {
 		for (Class<?> type : List.of(String.class, Reading.class)) {
-			assertThat(failure("", type, gzip(JSON))).matches(
-					"The payload is compressed with gzip. Set gobridge.mqtt.routes\\[route-\\d+].content-encoding=gzip");
-			assertThat(failure("gzip", type, deflate(JSON, false))).endsWith("content-encoding=deflate");
-			assertThat(failure("gzip", type, gzip(gzip(JSON), 1))).contains("gzip a second time");
+			assertThat(List.of(failure("", type, gzip(JSON)), failure("gzip", type, deflate(JSON, false)),
+					failure("gzip", type, gzip(gzip(JSON), 1))))
+				.allMatch((text) -> text.contains("].content-encoding to gzip or deflate"));
 		}
 	}
 

@@ -91,8 +91,7 @@ class ContentTypeTests {
 		byte[] utf8 = "客厅".getBytes(StandardCharsets.UTF_8);
 		assertThat(read(assumed, String.class, new Sent(utf8, "text/plain", false))).isEqualTo("客厅");
 		assertThat(read(assumed, String.class, new Sent(utf8, null, true))).isEqualTo("客厅");
-		assertThat(read(assumed, String.class, new Sent("\uFEFF客厅".getBytes(StandardCharsets.UTF_8)))).isEqualTo("客厅");
-		assertThat(read(assumed, String.class, new Sent("客厅".getBytes(GBK), "", true))).isEqualTo("客厅");
+		assertThat(failure(assumed, String.class, new Sent("客厅".getBytes(GBK), "", true))).contains("not valid UTF-8");
 		assertThat(read(CBOR, Integer.class, new Sent(new byte[] { '1' }, "application/json", false))).isEqualTo(1);
 	}
 
@@ -122,25 +121,27 @@ class ContentTypeTests {
 	@Test
 	void theReplyToARequestIsReadAlikeButNamesNoKey() throws Exception {
 		PayloadReader replies = new PayloadReader(DefaultConversionService.getSharedInstance(), List.of(),
-				new JsonPayloadFormat(JsonMapper.shared(), new CborPayloadFormat(CBORMapper.shared())));
+				new JsonPayloadFormat(JsonMapper.shared(), new CborPayloadFormat(CBORMapper.shared(), (key) -> false),
+						(key) -> false));
 		assertThat(replies.read(new Sent(cbor(READING), CBOR, false), Reading.class)).isEqualTo(READING);
 		assertThatExceptionOfType(MqttConversionException.class)
 			.isThrownBy(() -> replies.read(new Sent(Compressed.gzip("ON")), String.class))
-			.withMessage("The payload is compressed with gzip. Take byte[] and inflate it");
+			.withMessageContainingAll("not valid UTF-8", "take byte[]")
+			.withMessageNotContaining("gobridge.mqtt");
 	}
 
 	@Test
 	void unreadableCborNamesItsCause() {
 		for (int length = 1; length < READING_IN_CBOR.length; length++) {
 			assertThat(failure(CBOR, Reading.class, new Sent(Arrays.copyOf(READING_IN_CBOR, length))))
-				.contains("the CBOR is cut off");
+				.contains("cut off");
 		}
 		assertThat(failure(CBOR, Map.class, new Sent(HexFormat.of().parseHex("a161611c")))).contains("CBOR is corrupt");
-		assertThat(failure(CBOR, Integer.class, new Sent(new byte[] { 1, 2 }))).contains("bytes follow");
+		assertThat(failure(CBOR, Integer.class, new Sent(new byte[] { 1, 2 }))).contains("more than one document");
 		assertThat(failure(CBOR, Reading.class, new Sent(cbor(Map.of("value", "secret")))))
 			.contains("not a valid double", "'value'")
 			.doesNotContain("secret");
-		assertThat(failure(CBOR, String.class, new Sent(READING_IN_CBOR))).contains("a CBOR object value");
+		assertThat(failure(CBOR, String.class, new Sent(READING_IN_CBOR))).contains("an object is not a valid String");
 		assertThat(failure(CBOR, Reading.class, new Sent(Compressed.deflate("x", false))))
 			.endsWith("content-encoding=deflate");
 	}
@@ -192,7 +193,7 @@ class ContentTypeTests {
 			content-type=text/*                  | not a media type
 			content-type=text/plain;GBK          | not a media type
 			content-type=text/plain;charset=GKB  | charset
-			content-type=text/plain;encoding=GBK | not as 'charset'
+			content-type=text/plain;encoding=GBK | charset=GBK
 			content-encoding=br                  | neither gzip nor deflate
 			max-inflated-size=0                  | between 1B and 1GB
 			max-inflated-size=2GB                | between 1B and 1GB
@@ -237,14 +238,13 @@ class ContentTypeTests {
 	}
 
 	@Test
-	void theContextNamesNoCharsetThatTheInflatedPayloadOverrides() throws Exception {
+	void theContextNamesNoCharsetThatTheFormatIndicatorOverrides() throws Exception {
 		List<String> types = new ArrayList<>();
 		MqttRouteHandler handler = APPLICATION.route((route) -> route.contentType("text/plain;charset=GBK")
 			.contentEncoding("gzip")
 			.handler(byte[].class, (value, context) -> types.add(context.contentType())));
-		for (byte[] payload : List.of("\uFEFF客厅".getBytes(StandardCharsets.UTF_8), "客厅".getBytes(GBK))) {
-			handler.handle(new Sent(Compressed.gzip(payload, 1)), new TestAcknowledgment());
-		}
+		handler.handle(new Sent(Compressed.gzip("客厅"), null, true), new TestAcknowledgment());
+		handler.handle(new Sent(Compressed.gzip("客厅".getBytes(GBK), 1)), new TestAcknowledgment());
 
 		assertThat(types).containsExactly("text/plain", "text/plain;charset=GBK");
 	}

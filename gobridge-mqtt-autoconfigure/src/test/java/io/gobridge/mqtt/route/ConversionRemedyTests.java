@@ -58,14 +58,14 @@ class ConversionRemedyTests {
 			{"value": /* V */ 1}        | java-comments
 			{"value": 1, "a": "\tb"}    | unescaped-control-chars
 			""")
-	void theKeyThatAnErrorNamesReadsThePayload(String json, String feature) throws Exception {
+	void aKeyOfTheGroupThatAnErrorNamesReadsThePayload(String json, String feature) throws Exception {
 		String key = "spring.jackson.json.read.allow-" + feature + "=true";
 		TestDelivery delivery = TestDelivery.of("dev/1/state", json);
 		try (PayloadApplication strict = new PayloadApplication(List.of());
 				PayloadApplication lenient = new PayloadApplication(List.of(), key)) {
 			assertThatExceptionOfType(MqttConversionException.class)
 				.isThrownBy(() -> strict.read(Reading.class, delivery))
-				.withMessageContaining(key);
+				.withMessageContainingAll("below spring.jackson.json.read", "line 1, column");
 			assertThat(lenient.read(Reading.class, delivery)).isEqualTo(new Reading(1));
 		}
 	}

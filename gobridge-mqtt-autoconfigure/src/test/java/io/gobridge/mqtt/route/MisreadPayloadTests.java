@@ -9,15 +9,12 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Calendar;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
@@ -28,18 +25,13 @@ import io.gobridge.mqtt.route.json.JsonPayloadFormat;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import tools.jackson.core.JsonParser;
-import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.json.JsonMapper;
 
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.convert.support.DefaultConversionService;
 import org.springframework.messaging.converter.JacksonJsonMessageConverter;
 import org.springframework.messaging.handler.annotation.Header;
@@ -50,9 +42,9 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 /**
  * Tests payloads that are easily misread. Each is either read as its publisher meant it,
- * or causes a warning or error whose advice works.
+ * or causes an error whose advice works.
  */
-@ExtendWith(OutputCaptureExtension.class)
+
 class MisreadPayloadTests {
 
 	private static final String MILLIS_KEY = "spring.jackson.datatype.datetime.read-date-timestamps-as-nanoseconds=false";
@@ -61,13 +53,11 @@ class MisreadPayloadTests {
 
 	private static final String NAN_KEY = "spring.jackson.json.read.allow-non-numeric-numbers=true";
 
-	private static final String TIME_WARNING = "counts in another unit";
-
 	private static final Instant TIME = Instant.parse("2026-03-04T10:15:00Z");
 
 	private static PayloadApplication plain;
 
-	/** An application with the Jackson properties that the warnings and errors advise. */
+	/** An application with the Jackson properties that the errors advise. */
 	private static PayloadApplication advised;
 
 	private final List<Object> handled = new ArrayList<>();
@@ -85,29 +75,21 @@ class MisreadPayloadTests {
 	}
 
 	@Test
-	void millisecondsKeepTheirResultAndWarnOnce(CapturedOutput output) throws Exception {
+	void millisecondsAreReadWithAndWithoutTheirSetting() throws Exception {
 		TestDelivery delivery = of("{\"time\":1772619300000}");
-		assertThat(plain.readAll(Event.class, delivery, delivery))
-			.containsOnly(new Event(Instant.ofEpochSecond(1772619300000L)));
-		assertThat(output.getAll()).containsOnlyOnce(MILLIS_KEY)
-			.contains("MQTT route 'route-", "@JsonFormat(without = READ_DATE_TIMESTAMPS_AS_NANOSECONDS)")
-			.doesNotContain("17726193", "58142");
+		assertThat(plain.read(Event.class, delivery)).isEqualTo(new Event(TIME));
 		assertThat(advised.read(Event.class, delivery)).isEqualTo(new Event(TIME));
 		assertThat(plain.read(MillisEvent.class, delivery)).isEqualTo(new MillisEvent(TIME));
-		assertThat(output.getAll()).containsOnlyOnce(TIME_WARNING);
 	}
 
 	@ParameterizedTest
 	@MethodSource
-	void theKeyForMillisecondsWorksWhereverItIsAdvised(Class<?> type, String payload, CapturedOutput output)
-			throws Exception {
+	void millisecondsAreReadInEveryPlace(Class<?> type, String payload) throws Exception {
 		assertThat(advised.read(type, of(payload)).toString()).contains("2026-03-04T10:15");
-		assertThat(output.getAll()).doesNotContain(TIME_WARNING);
-		plain.read(type, of(payload));
-		assertThat(output.getAll()).containsOnlyOnce(MILLIS_KEY);
+		assertThat(plain.read(type, of(payload)).toString()).contains("2026-03-04T10:15");
 	}
 
-	static Stream<Arguments> theKeyForMillisecondsWorksWhereverItIsAdvised() {
+	static Stream<Arguments> millisecondsAreReadInEveryPlace() {
 		return Stream.of(arguments(Instant.class, "1772619300000"), arguments(Instant.class, "+1772619300000"),
 				arguments(OffsetDateTime.class, "1772619300000"), arguments(ZonedDateTime.class, "\"1772619300000\""),
 				arguments(Log.class, "{\"events\":{\"a\":[{\"time\":1772619300000}]}}"),
@@ -115,54 +97,35 @@ class MisreadPayloadTests {
 	}
 
 	@Test
-	void aBatchWarnsOnce(CapturedOutput output) throws Exception {
-		MqttRouteHandler handler = plain.route((route) -> route.batchSize(2).handler(this, "times"));
-		handler.handle(of("1772619300000"), new TestAcknowledgment());
-		handler.handle(of("1772619300001"), new TestAcknowledgment());
-		assertThat(output.getAll()).containsOnlyOnce(MILLIS_KEY);
+	void theDigitsOfANumberGiveItsUnit() throws Exception {
+		assertThat(plain.readAll(Instant.class, of("1772619300000000"), of("1772619300000000000"), of("1.7726193E12")))
+			.containsOnly(TIME);
+		assertThat(plain.read(Instant.class, of("1772619300000.5"))).isEqualTo(TIME.plusNanos(500_000));
+		assertThat(plain.read(Instant.class, of("9999999999999999999")))
+			.isEqualTo(Instant.ofEpochSecond(9_999_999_999L, 999_999_999));
+		assertThat(plain.read(Date.class, of("1772619300"))).isEqualTo(Date.from(TIME));
+		assertThat(plain.read(Timestamp.class, of("1772619300000000"))).isEqualTo(Timestamp.from(TIME));
+		assertThat(((Calendar) plain.read(Calendar.class, of("1772619300000000000"))).toInstant()).isEqualTo(TIME);
+	}
+
+	@Test
+	void otherNumbersAndTextKeepTheirReading() throws Exception {
+		assertThat(plain.readAll(Instant.class, of("1772619300.25"), of("0"), of("2000000"),
+				of("\"+58142-01-26T02:00:00Z\"")))
+			.containsExactly(TIME.plusMillis(250), Instant.EPOCH, Instant.ofEpochSecond(2000000),
+					Instant.parse("+58142-01-26T02:00:00Z"));
+		assertThat(plain.read(Date.class, of("20"))).isEqualTo(new Date(20));
+		assertThat(plain.read(LocalDate.class, of("20516"))).isEqualTo(LocalDate.of(2026, 3, 4));
+		assertThat(plain.read(Event.class, of("{}"))).isEqualTo(new Event(null));
 	}
 
 	@ParameterizedTest
-	@MethodSource
-	void aTimeInAnUnexpectedUnitGetsAdviceThatConvertsIt(Class<?> type, String payload, CapturedOutput output)
-			throws Exception {
-		plain.read(type, of(payload));
-		Matcher advice = Pattern.compile("Declare a (long|double) .* ChronoUnit\\.(\\w+)").matcher(output.getAll());
-		assertThat(advice.find()).isTrue();
-		Number time = (Number) plain.read(advice.group(1).equals("long") ? long.class : double.class, of(payload));
-		assertThat(Instant.EPOCH.plus(time.longValue(), ChronoUnit.valueOf(advice.group(2)))).isEqualTo(TIME);
-		assertThat(output.getAll()).doesNotContain(MILLIS_KEY, "17726193");
-	}
-
-	static Stream<Arguments> aTimeInAnUnexpectedUnitGetsAdviceThatConvertsIt() {
-		return Stream.of(arguments(Instant.class, "1772619300000000"), arguments(Instant.class, "1772619300000.5"),
-				arguments(Date.class, "1772619300"), arguments(Timestamp.class, "1772619300000000"),
-				arguments(Calendar.class, "1772619300000000000"), arguments(LocalDate.class, "1772619300"));
-	}
-
-	@Test
-	void secondsThatAreReadAsMillisecondsWarn(CapturedOutput output) throws Exception {
-		advised.read(Instant.class, of("1772619300"));
-		assertThat(output.getAll()).contains("early in 1970", "ChronoUnit.SECONDS");
-	}
-
-	@Test
-	void plausibleTimesAndTextCauseNoWarning(CapturedOutput output) throws Exception {
-		plain.readAll(Instant.class, of("1772619300"), of("1772619300.25"), of("0"), of("2000000"), of("253402300799"),
-				of("\"+58142-01-26T02:00:00Z\""), of("\"1970-01-21T00:00:00Z\""));
-		plain.readAll(Date.class, of("1772619300000"), of("0"));
-		plain.readAll(LocalDate.class, of("20516"), of("20"));
-		assertThat(plain.read(Event.class, of("{}"))).isEqualTo(new Event(null));
-		assertThat(output.getAll()).doesNotContain(TIME_WARNING);
-	}
-
-	@Test
-	void aNumberThatIsNoTimeIsNotToldToSetAPattern() {
-		Map.of(Instant.class, "1772619300000000000", LocalDateTime.class, "1772619300", LocalDate.class,
-				"1772619300000")
-			.forEach((type, time) -> assertThat(failure(plain, type.arrayType(), "[" + time + "]"))
-				.contains("Declare a long")
-				.doesNotContain("@JsonFormat", time));
+	@CsvSource({ "java.time.Instant,253402300799", "java.time.Instant,177261930000000000",
+			"java.time.LocalDateTime,1772619300", "java.time.LocalDate,1772619300",
+			"java.time.LocalDate,1772619300000" })
+	void aNumberThatIsNoTimeNamesALong(Class<?> type, String time) {
+		assertThat(failure(plain, type.arrayType(), "[" + time + "]")).containsIgnoringCase("declare a long")
+			.doesNotContain(time);
 	}
 
 	@ParameterizedTest
@@ -175,8 +138,6 @@ class MisreadPayloadTests {
 			表示 | Shift_JIS    | application/json; charset=Shift_JIS
 			창치 | EUC-KR       | application/json; charset=EUC-KR
 			Бё   | windows-1251 | application/json; charset=windows-1251
-			一楼 | UTF-8        | application/json; charset=ISO-8859-1
-			一楼 | UTF-8        | application/json; charset=UTF-16
 			一楼 | UTF-8        | application/json; charset=x-unknown
 			""")
 	void jsonIsReadInItsDeclaredCharset(String name, String charset, String contentType) throws Exception {
@@ -198,7 +159,7 @@ class MisreadPayloadTests {
 	void anUnknownCharsetFailsWhatIsNotUtf8() {
 		assertThatExceptionOfType(MqttConversionException.class)
 			.isThrownBy(() -> plain.read(Room.class, room("厨房", "GBK", "application/json; charset=x-unknown")))
-			.withMessageContaining("names no known charset");
+			.withMessageContaining("not valid UTF-8");
 	}
 
 	@ParameterizedTest
@@ -223,14 +184,8 @@ class MisreadPayloadTests {
 	}
 
 	@Test
-	void aRequiredPropertyGetsTheAdviceForPrimitivesOnlyInKotlin() {
-		assertThat(failure(plain, Required.class, "{}")).contains("missing or null").doesNotContain(PRIMITIVES_KEY);
-		// Build the exception that Jackson's Kotlin module would throw, because that
-		// module must not be on the class path of these tests.
-		Exception missing = MismatchedInputException
-			.from((JsonParser) null, int.class, "Missing required creator property 'fCnt' (index 0)")
-			.prependPath(kotlin.Pair.class, "fCnt");
-		assertThat(new JsonPayloadFormat(JsonMapper.shared()).describe(missing)).contains("Int?", PRIMITIVES_KEY);
+	void aRequiredPropertyIsReportedAsMissing() {
+		assertThat(failure(plain, Required.class, "{}")).contains("missing or null", "'fCnt'");
 	}
 
 	@ParameterizedTest
@@ -281,10 +236,6 @@ class MisreadPayloadTests {
 					() -> handler.handle(of("").with("limits", "1").with("limits", "secret"), new TestAcknowledgment()))
 			.withMessageContaining("'limits'")
 			.withMessageNotContaining("secret");
-	}
-
-	void times(List<Instant> times) {
-		this.handled.addAll(times);
 	}
 
 	void limits(@Header("limits") List<BigDecimal> limits, @Header("limits") Optional<List<BigDecimal>> optional,

@@ -20,6 +20,7 @@ import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.core.exc.UnexpectedEndOfInputException;
 import tools.jackson.databind.exc.InvalidDefinitionException;
+import tools.jackson.databind.exc.InvalidFormatException;
 import tools.jackson.databind.exc.InvalidNullException;
 import tools.jackson.databind.exc.InvalidTypeIdException;
 import tools.jackson.databind.exc.MismatchedInputException;
@@ -45,7 +46,7 @@ final class JsonFailures {
 
 	private static final String NOT_A_TIMESTAMP = "a date or time is not in the ISO 8601 form of its type. For "
 			+ "2026-01-05T10:00:00+08:00, declare an Instant or OffsetDateTime. Without an offset, declare a LocalDateTime; "
-			+ "for another form, set @JsonFormat";
+			+ "for another form, set @JsonFormat. For a number, declare a long";
 
 	private static final String MISSING = "a required value is missing or null";
 
@@ -114,7 +115,8 @@ final class JsonFailures {
 			return NOT_A_TIMESTAMP;
 		}
 		if (failure instanceof InvalidDefinitionException definition) {
-			String tree = (definition.getType() != null) ? ForeignTrees.explain(definition.getType().getRawClass()) : null;
+			String tree = (definition.getType() != null) ? ForeignTrees.explain(definition.getType().getRawClass())
+					: null;
 			return (tree != null) ? tree : "Jackson cannot create the type, whatever the payload";
 		}
 		return (failure instanceof MismatchedInputException mismatch) ? mismatch(mismatch) : null;
@@ -134,17 +136,24 @@ final class JsonFailures {
 		if (type == null) {
 			return null;
 		}
-		if (failure.getCurrentToken() == JsonToken.VALUE_NULL || failure.getCurrentToken() == JsonToken.END_OBJECT) {
+		JsonToken token = failure.getCurrentToken();
+		// Jackson takes an empty string for null, and any other for an invalid format.
+		if (token == JsonToken.VALUE_NULL || token == JsonToken.END_OBJECT || (token == JsonToken.VALUE_STRING
+				&& type.isPrimitive() && !(failure instanceof InvalidFormatException))) {
 			Class<?> element = type.isArray() ? type.getComponentType() : type;
 			return element.isPrimitive() ? missingPrimitive(element) : MISSING;
 		}
 		if (type.isEnum()) {
-			return "a value stands for none of " + LogText.some(Arrays.asList(type.getEnumConstants())) + UNKNOWN_CONSTANTS;
+			return "a value stands for none of " + LogText.some(Arrays.asList(type.getEnumConstants()))
+					+ UNKNOWN_CONSTANTS;
 		}
 		if (TemporalAccessor.class.isAssignableFrom(type) || Date.class.isAssignableFrom(type)) {
 			return NOT_A_TIMESTAMP;
 		}
-		return Objects.requireNonNullElse(ForeignTrees.explain(type), "a value is not a valid " + type.getSimpleName());
+		return Objects.requireNonNullElse(ForeignTrees.explain(type),
+				((token == JsonToken.START_ARRAY) ? "an array"
+						: (token == JsonToken.START_OBJECT) ? "an object" : "a value") + " is not a valid "
+						+ type.getSimpleName());
 	}
 
 	private static String missingPrimitive(Class<?> primitive) {

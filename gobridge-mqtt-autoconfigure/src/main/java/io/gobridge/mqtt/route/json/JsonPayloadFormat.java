@@ -20,9 +20,10 @@ public final class JsonPayloadFormat extends JacksonPayloadFormat {
 
 	private static final String APPLICATION_JSON = "application/json";
 
-	private static final String MALFORMED = "it is not valid JSON. Look for a decimal comma or text without quotes. "
-			+ "To read NaN, set spring.jackson.json.read.allow-non-numeric-numbers=true; its siblings allow single "
-			+ "quotes, comments and more. For another format, take a String or add a MessageConverter";
+	private static final String MALFORMED = "it is not valid JSON. Look for a decimal comma, a trailing comma or text "
+			+ "without quotes. For NaN, set spring.jackson.json.read.allow-non-numeric-numbers=true; other keys below "
+			+ "spring.jackson.json.read allow single quotes, comments and more. For another format, such as XML, take a "
+			+ "String or add a MessageConverter";
 
 	private final JsonMapper mapper;
 
@@ -40,7 +41,8 @@ public final class JsonPayloadFormat extends JacksonPayloadFormat {
 	 * Creates a format that has one for CBOR beside it.
 	 * @param mapper reads the payloads; thread-safe
 	 * @param cbor reads those that are CBOR, or {@code null}
-	 * @param configured whether the application has set a property below {@code spring.jackson}
+	 * @param configured whether the application has set a property below
+	 * {@code spring.jackson}
 	 */
 	public JsonPayloadFormat(JsonMapper mapper, @Nullable CborPayloadFormat cbor, Predicate<String> configured) {
 		super(mapper, configured);

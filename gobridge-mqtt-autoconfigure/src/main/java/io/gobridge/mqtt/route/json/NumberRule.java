@@ -34,9 +34,10 @@ import org.springframework.util.ClassUtils;
 final class NumberRule extends DelegatingDeserializer {
 
 	private static final Map<Class<?>, Kind> KINDS = Map.ofEntries(Map.entry(Integer.class, Kind.INT),
-			Map.entry(Long.class, Kind.LONG), Map.entry(Short.class, Kind.WHOLE), Map.entry(BigInteger.class, Kind.WHOLE),
-			Map.entry(AtomicInteger.class, Kind.WHOLE), Map.entry(AtomicLong.class, Kind.WHOLE),
-			Map.entry(OptionalInt.class, Kind.WHOLE), Map.entry(OptionalLong.class, Kind.WHOLE),
+			Map.entry(Long.class, Kind.LONG), Map.entry(Short.class, Kind.WHOLE),
+			Map.entry(BigInteger.class, Kind.WHOLE), Map.entry(AtomicInteger.class, Kind.WHOLE),
+			Map.entry(AtomicLong.class, Kind.WHOLE), Map.entry(OptionalInt.class, Kind.WHOLE),
+			Map.entry(OptionalLong.class, Kind.WHOLE), Map.entry(BigDecimal.class, Kind.WHOLE),
 			Map.entry(Byte.class, Kind.BYTE), Map.entry(byte[].class, Kind.OCTETS),
 			Map.entry(ByteBuffer.class, Kind.OCTETS), Map.entry(Double.class, Kind.DOUBLE),
 			Map.entry(Float.class, Kind.FLOAT), Map.entry(Boolean.class, Kind.BOOLEAN),
@@ -47,28 +48,29 @@ final class NumberRule extends DelegatingDeserializer {
 	/** The kind whose plain numbers are taken straight from the parser, for speed. */
 	private final @Nullable Kind direct;
 
-	private final boolean truncates;
+	private final boolean fractions;
 
-	private NumberRule(ValueDeserializer<?> deserializer, Kind kind, boolean truncates) {
+	private NumberRule(ValueDeserializer<?> deserializer, Kind kind, boolean fractions) {
 		super(deserializer);
 		this.kind = kind;
 		this.direct = handledType().isArray() ? null : kind;
-		this.truncates = truncates;
+		this.fractions = fractions;
 	}
 
 	/**
 	 * Wraps a deserializer, if there is a rule for its type.
-	 * @param truncates whether the application has said what becomes of fractions
+	 * @param fractions whether the application has said what becomes of fractions
 	 */
-	static ValueDeserializer<?> around(ValueDeserializer<?> deserializer, Class<?> type, boolean truncates) {
+	static ValueDeserializer<?> around(ValueDeserializer<?> deserializer, Class<?> type, boolean fractions) {
 		Class<?> element = (type.isArray() && type != byte[].class) ? type.getComponentType() : type;
 		Kind kind = KINDS.get(ClassUtils.resolvePrimitiveIfNecessary(element));
-		return (kind != null) ? new NumberRule(deserializer, kind, truncates) : deserializer;
+		return (kind != null) ? new NumberRule(deserializer, kind, fractions || type == BigDecimal.class)
+				: deserializer;
 	}
 
 	@Override
 	protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> deserializer) {
-		return new NumberRule(deserializer, this.kind, this.truncates);
+		return new NumberRule(deserializer, this.kind, this.fractions);
 	}
 
 	/** Jackson 3.2 would pass 0 for a missing primitive, although it refuses null. */
@@ -98,7 +100,8 @@ final class NumberRule extends DelegatingDeserializer {
 			return parser.getDoubleValue();
 		}
 		try {
-			return this._delegatee.deserialize((token == JsonToken.START_ARRAY) ? new Elements(parser) : parser, context);
+			return this._delegatee.deserialize((token == JsonToken.START_ARRAY) ? new Elements(parser) : parser,
+					context);
 		}
 		catch (InvalidFormatException | StreamReadException ex) {
 			if (this.kind == Kind.OCTETS && token == JsonToken.VALUE_STRING
@@ -116,8 +119,9 @@ final class NumberRule extends DelegatingDeserializer {
 		}
 		switch (this.kind) {
 			case DOUBLE, FLOAT -> checkDecimal(parser, token);
-			case BOOLEAN -> refuseIf(token == JsonToken.VALUE_NUMBER_INT && !"0".equals(parser.getString())
-					&& !"1".equals(parser.getString()),
+			case BOOLEAN -> refuseIf(
+					token == JsonToken.VALUE_NUMBER_INT && !"0".equals(parser.getString())
+							&& !"1".equals(parser.getString()),
 					"a number other than 0 and 1 is neither true nor false. Declare an int");
 			default -> checkWhole(parser, token);
 		}
@@ -128,7 +132,8 @@ final class NumberRule extends DelegatingDeserializer {
 			String text = parser.getString().strip();
 			TextRules.checkNumber(text);
 			if (TimeRules.isNumber(text)) {
-				TextRules.checkRange((this.kind == Kind.FLOAT) ? Float.parseFloat(text) : Double.parseDouble(text), text);
+				TextRules.checkRange((this.kind == Kind.FLOAT) ? Float.parseFloat(text) : Double.parseDouble(text),
+						text);
 			}
 		}
 		else if (Double.isInfinite((this.kind == Kind.FLOAT) ? parser.getFloatValue() : parser.getDoubleValue())) {
@@ -140,7 +145,7 @@ final class NumberRule extends DelegatingDeserializer {
 	private void checkWhole(JsonParser parser, JsonToken token) {
 		if (token == JsonToken.VALUE_NUMBER_FLOAT) {
 			refuseIf(parser.isNaN(), "it has NaN or an infinite number, which its type cannot hold. Declare a double");
-			refuseIf(!this.truncates && new BigDecimal(parser.getString()).stripTrailingZeros().scale() > 0,
+			refuseIf(!this.fractions && new BigDecimal(parser.getString()).stripTrailingZeros().scale() > 0,
 					"a number has a fraction, which its type cannot hold. Declare a double or BigDecimal");
 		}
 		if (this.kind == Kind.BYTE) {
@@ -162,7 +167,10 @@ final class NumberRule extends DelegatingDeserializer {
 
 	}
 
-	/** Checks the elements of a primitive array, which Jackson reads without deserializers. */
+	/**
+	 * Checks the elements of a primitive array, which Jackson reads without
+	 * deserializers.
+	 */
 	private final class Elements extends JsonParserDelegate {
 
 		Elements(JsonParser parser) {

@@ -5,6 +5,9 @@ import java.time.OffsetTime;
 import java.time.temporal.Temporal;
 import java.util.Calendar;
 import java.util.Date;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -24,6 +27,7 @@ import tools.jackson.databind.JavaType;
 import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.annotation.JacksonStdImpl;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.DeserializationContexts;
 import tools.jackson.databind.cfg.MapperBuilder;
@@ -31,8 +35,12 @@ import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.deser.jdk.EnumDeserializer;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
+import tools.jackson.databind.ext.jdk8.OptionalIntDeserializer;
+import tools.jackson.databind.ext.jdk8.OptionalLongDeserializer;
+import tools.jackson.databind.module.SimpleDeserializers;
 import tools.jackson.databind.type.ArrayType;
 import tools.jackson.databind.type.CollectionType;
+import tools.jackson.databind.type.ReferenceType;
 import tools.jackson.databind.util.TokenBuffer;
 
 import org.springframework.util.ClassUtils;
@@ -62,7 +70,12 @@ final class ValueRules extends ValueDeserializerModifier {
 		DeserializationConfig config = mapper.deserializationConfig();
 		// A modifier on the factory runs after those of all modules, so the application's
 		// modifiers still see Jackson's own deserializers.
-		builder.deserializerFactory(builder.deserializerFactory().withDeserializerModifier(new ValueRules(configured)));
+		// Jackson shows modifiers its deserializers of optional numbers only if they are
+		// registered.
+		builder.deserializerFactory(builder.deserializerFactory()
+			.withDeserializerModifier(new ValueRules(configured))
+			.withAdditionalDeserializers(new SimpleDeserializers(Map.of(OptionalInt.class,
+					new OptionalIntDeserializer(), OptionalLong.class, new OptionalLongDeserializer()))));
 		if (builder.deserializationContexts().getClass() == DeserializationContexts.DefaultImpl.class) {
 			builder.deserializationContexts(new RuleContext.Factory(null, null, null));
 		}
@@ -86,8 +99,10 @@ final class ValueRules extends ValueDeserializerModifier {
 		Class<?> type = description.getBeanClass();
 		if (deserializer instanceof BeanDeserializerBase) {
 			IgnoredAnnotations.checkDeserializers(config, description.get());
-			// Jackson passes an inner class its outer object only if it sees its own deserializer.
-			return ClassUtils.isInnerClass(type) ? deserializer : new MemberRule(deserializer, description.get(), config);
+			// Jackson passes an inner class its outer object only if it sees its own
+			// deserializer.
+			return ClassUtils.isInnerClass(type) ? deserializer
+					: new MemberRule(deserializer, description.get(), config);
 		}
 		if (!isJacksons(deserializer)) {
 			return deserializer;
@@ -97,6 +112,12 @@ final class ValueRules extends ValueDeserializerModifier {
 					this.configured.test("datatype.datetime.read-date-timestamps-as-nanoseconds"));
 		}
 		return numbers(type, deserializer);
+	}
+
+	@Override
+	public ValueDeserializer<?> modifyReferenceDeserializer(DeserializationConfig config, ReferenceType type,
+			BeanDescription.Supplier description, ValueDeserializer<?> deserializer) {
+		return isJacksons(deserializer) ? numbers(type.getRawClass(), deserializer) : deserializer;
 	}
 
 	private ValueDeserializer<?> numbers(Class<?> type, ValueDeserializer<?> deserializer) {
@@ -134,7 +155,8 @@ final class ValueRules extends ValueDeserializerModifier {
 
 	@Override
 	public KeyDeserializer modifyKeyDeserializer(DeserializationConfig config, JavaType type, KeyDeserializer keys) {
-		// Jackson would misread keys of these types, whereas it only refuses too many of the others.
+		// Jackson would misread keys of these types, whereas it only refuses too many of
+		// the others.
 		boolean misread = Stream.of(Date.class, Calendar.class, Byte.class, Float.class, Double.class)
 			.anyMatch(type::isTypeOrSubTypeOf);
 		if (!isJacksons(keys) || !(misread || type.isEnumType() || type.isTypeOrSubTypeOf(Temporal.class)
@@ -167,7 +189,11 @@ final class ValueRules extends ValueDeserializerModifier {
 		return buffer.asParserOnFirstToken(context);
 	}
 
-	/** Reads one object as a list of one. */
+	/**
+	 * Reads one object as a list of one. The annotation keeps Jackson's fast path for
+	 * untyped values.
+	 */
+	@JacksonStdImpl
 	private static final class ListRule extends DelegatingDeserializer {
 
 		ListRule(ValueDeserializer<?> deserializer) {
@@ -181,7 +207,8 @@ final class ValueRules extends ValueDeserializerModifier {
 
 		@Override
 		public Object deserialize(JsonParser parser, DeserializationContext context) {
-			// The elements have no member of the enclosing object, so they bypass its parser.
+			// The elements have no member of the enclosing object, so they bypass its
+			// parser.
 			if (!parser.hasToken(JsonToken.START_OBJECT)) {
 				return this._delegatee.deserialize(MemberParser.unwrap(parser), context);
 			}

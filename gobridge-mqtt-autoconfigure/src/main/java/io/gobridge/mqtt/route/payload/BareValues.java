@@ -58,8 +58,6 @@ final class BareValues {
 	private static final Pattern NUMBER = Pattern
 		.compile("[+-]?(\\d++\\.?\\d*+|\\.\\d++)([eE][+-]?\\d++)?|-?0[xX]\\p{XDigit}++");
 
-	
-
 	private static final Pattern QUOTABLE = Pattern.compile("[^\"\\\\\\p{Cntrl}]*+");
 
 	/**
@@ -141,7 +139,7 @@ final class BareValues {
 	 */
 	@Nullable Object convert(String text, @Nullable Function<String, @Nullable Object> json) {
 		if (hasOwnConverter()) {
-			return convertWithOwn(text);
+			return (json != null && NUMBER.matcher(text).matches()) ? convertNumber(text, json) : convertWithOwn(text);
 		}
 		boolean number = Number.class.isAssignableFrom(this.type);
 		if (number && !NUMBER.matcher(text).matches()) {
@@ -158,10 +156,27 @@ final class BareValues {
 			return value;
 		}
 		if (number || json == null || !QUOTABLE.matcher(text).matches()) {
-			throw this.payload.failure(number ? "the number is out of range, or has a fraction that the type cannot hold"
-					: "the text is not a value of this type", null);
+			throw this.payload
+				.failure(number ? "the number is out of range, or has a fraction that the type cannot hold"
+						: "the text is not a value of this type", null);
 		}
 		return json.apply('"' + text + '"');
+	}
+
+	/** A converter for a device's words need not know the numbers that JSON has. */
+	private @Nullable Object convertNumber(String text, Function<String, @Nullable Object> json) {
+		try {
+			Object value = convertWithOwn(text);
+			if (value != null || !this.scalar || this.type.isEnum()) {
+				return value;
+			}
+		}
+		catch (UnreadablePayloadException ex) {
+			if (!this.scalar) {
+				throw ex;
+			}
+		}
+		return json.apply(text);
 	}
 
 	private @Nullable Object convertWithOwn(String text) {

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.route.payload;
 
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -10,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.InvalidMimeTypeException;
 import org.springframework.util.MimeType;
 import org.springframework.util.MimeTypeUtils;
-import org.springframework.util.StringUtils;
 
 /**
  * Parses content types. A message may have any label, such as {@code JSON;charset=GBK},
@@ -62,13 +62,15 @@ public final class ContentTypes {
 
 	/** The charset that a content type names, or UTF-8 if it names no known one. */
 	static Charset charset(@Nullable String contentType) {
-		if (contentType == null || contentType.indexOf(';') < 0) {
+		Matcher parameter = (contentType != null && contentType.indexOf(';') >= 0) ? CHARSET.matcher(contentType)
+				: null;
+		if (parameter == null || !parameter.find()) {
 			return StandardCharsets.UTF_8;
 		}
 		try {
-			// The type is replaced, since a message's label need not be a media type.
-			MimeType type = MimeTypeUtils.parseMimeType("text/plain" + contentType.substring(contentType.indexOf(';')));
-			return Charset.forName(StringUtils.deleteAny(type.getParameters().getOrDefault("charset", "UTF-8"), "\"'"));
+			// Only this parameter is parsed, since the rest of a label need not be valid.
+			return Objects.requireNonNullElse(
+					MimeTypeUtils.parseMimeType("text/plain" + parameter.group()).getCharset(), StandardCharsets.UTF_8);
 		}
 		catch (IllegalArgumentException ex) {
 			return StandardCharsets.UTF_8;

@@ -27,6 +27,8 @@ public final class PayloadConversion {
 	private static final Pattern JSON_LITERAL = Pattern
 		.compile("-?(0|[1-9]\\d*+)(\\.\\d++)?([eE][+-]?\\d++)?|true|false|(?i)[+-]?(nan(\\(\\w*\\))?|inf|infinity)");
 
+	private static final String OPTIONAL = "an Optional or @Nullable parameter of a handler method would take it";
+
 	private final ApplicationConverters converters;
 
 	private final @Nullable PayloadDecoder format;
@@ -74,8 +76,9 @@ public final class PayloadConversion {
 	 */
 	public @Nullable String checkContentType() {
 		String contentType = this.route.contentType();
-		boolean readable = !this.route.assumed() || !this.converters.isEmpty() || ContentTypes.isJsonOrVague(contentType)
-				|| binaryFormat(contentType) != null || (!ContentTypes.isCbor(contentType) && this.bare.hasOwnConverter());
+		boolean readable = !this.route.assumed() || !this.converters.isEmpty()
+				|| ContentTypes.isJsonOrVague(contentType) || binaryFormat(contentType) != null
+				|| (!ContentTypes.isCbor(contentType) && this.bare.hasOwnConverter());
 		return readable ? null : this.route.remedies().noConverter(contentType, false);
 	}
 
@@ -96,7 +99,9 @@ public final class PayloadConversion {
 		}
 		value = (value != null) ? value : read(delivery, message);
 		if (value == null && !this.nullable) {
-			throw empty(null);
+			throw this.bare.hasOwnConverter()
+					? this.target.failure("it is null, or the application's Converter returned null; " + OPTIONAL, null)
+					: empty(null);
 		}
 		return value;
 	}
@@ -148,32 +153,39 @@ public final class PayloadConversion {
 		PayloadDecoder json = (vague && this.format != null && this.format.isJson()) ? this.format : null;
 		// A converter may accept as JSON what it has declined under a vague label.
 		Message<?> relabelled = (json != null && declined != null && !json.accepts(contentType)) ? declined : null;
-		if (json != null && isJson(utf8, start)) {
-			try {
-				return readJson(json, utf8, relabelled);
-			}
-			catch (UnreadablePayloadException ex) {
-				// Invalid bytes are reported as such, and not as a syntax error.
-				String value = textOf(delivery, utf8);
-				if (!json.hasOtherShape(ex.reason()) || !this.bare.supports(value)) {
-					throw ex;
-				}
-			}
+		boolean own = this.bare.hasOwnConverter();
+		if (json == null || (BareValues.isBare(utf8[start]) && (own || (this.bare.isScalar() && !isLiteral(utf8))))) {
+			return readText(delivery, utf8, json, declined);
 		}
-		String value = textOf(delivery, utf8);
-		if (!this.bare.supports(value) && !value.equals("null")) {
-			throw noConverter(delivery);
+		try {
+			return readJson(json, utf8, relabelled);
 		}
-		return value.equals("null") ? null : this.bare.convert(value,
-				(json != null) ? (quoted) -> readJson(json, quoted.getBytes(StandardCharsets.UTF_8), declined) : null);
+		catch (UnreadablePayloadException ex) {
+			// Invalid bytes are reported as such, and not as a syntax error.
+			String value = textOf(delivery, utf8);
+			if (!json.hasOtherShape(ex.reason()) || !this.bare.supports(value)) {
+				throw ex;
+			}
+			return readText(delivery, utf8, json, declined);
+		}
 	}
 
-	private boolean isJson(byte[] utf8, int start) {
-		if (!BareValues.isBare(utf8[start])) {
-			return true;
+	private static boolean isLiteral(byte[] utf8) {
+		return utf8.length > BareValues.LONGEST
+				|| JSON_LITERAL.matcher(new String(utf8, StandardCharsets.UTF_8).strip()).matches();
+	}
+
+	private @Nullable Object readText(MqttDelivery delivery, byte[] utf8, @Nullable PayloadDecoder json,
+			@Nullable Message<?> declined) {
+		String value = textOf(delivery, utf8);
+		if (value.equals("null")) {
+			return null;
 		}
-		return !this.bare.hasOwnConverter() && (!this.bare.isScalar() || utf8.length > BareValues.LONGEST
-				|| JSON_LITERAL.matcher(new String(utf8, StandardCharsets.UTF_8).strip()).matches());
+		if (!this.bare.supports(value)) {
+			throw noConverter(delivery);
+		}
+		return this.bare.convert(value,
+				(json != null) ? (text) -> readJson(json, text.getBytes(StandardCharsets.UTF_8), declined) : null);
 	}
 
 	private String textOf(MqttDelivery delivery, byte[] utf8) {
@@ -208,10 +220,8 @@ public final class PayloadConversion {
 	}
 
 	private UnreadablePayloadException empty(@Nullable Exception reason) {
-		return new UnreadablePayloadException(
-				"The message has an empty payload or null, but a " + this.target.raw().getTypeName()
-						+ " is required; an Optional or @Nullable parameter of a handler method would take it",
-				reason);
+		return new UnreadablePayloadException("The message has an empty payload or null, but a "
+				+ this.target.raw().getTypeName() + " is required; " + OPTIONAL, reason);
 	}
 
 	/**

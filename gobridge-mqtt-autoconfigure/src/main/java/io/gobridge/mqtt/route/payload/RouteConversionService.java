@@ -150,7 +150,9 @@ public final class RouteConversionService implements ConversionService {
 				.toList(), target);
 		}
 		Object first = (value instanceof List<?> list && !list.isEmpty()) ? list.get(0) : value;
-		return (first instanceof String text) ? byRules(text, target, hasOwnNotation(target), (clean) -> convertWithService(clean, STRING, target))
+		return (first instanceof String text)
+				? byRules(text, target, hasOwnNotation(target.getObjectType()),
+						(clean) -> convertWithService(clean, STRING, target))
 				: convertWithService(value, source, target);
 	}
 
@@ -166,7 +168,8 @@ public final class RouteConversionService implements ConversionService {
 			}
 		}
 		catch (ConversionException ex) {
-			// The text is not in the application's notation, and may be in a standard one.
+			// The text is not in the application's notation, and may be in a standard
+			// one.
 		}
 		try {
 			return TextRules.read(target.getObjectType(), text, this.zone, usual);
@@ -176,16 +179,19 @@ public final class RouteConversionService implements ConversionService {
 		}
 	}
 
-	/** Whether the application's service reads a type in another way than Spring's own. */
-	private boolean hasOwnNotation(TypeDescriptor target) {
-		return this.ownNotations.computeIfAbsent(target.getObjectType(), (type) -> {
-			Object chosen = ConverterLookup.find(this.application, STRING, target);
+	/**
+	 * Whether the application's service reads a type in another way than Spring's own.
+	 */
+	private boolean hasOwnNotation(Class<?> target) {
+		return this.ownNotations.computeIfAbsent(target, (type) -> {
+			Object chosen = ConverterLookup.find(this.application, STRING, TypeDescriptor.valueOf(type));
 			if (chosen == null || (ConverterLookup.isFormatter(chosen) && !isTime(type))) {
 				return false;
 			}
 			// A pattern that is set on Spring's own formatter shows only in its output.
-			Object sample = isTime(type) ? TimeRules.sample(type) : null;
-			return !isBuiltIn(chosen, target) || (sample != null && !Objects
+			Object sample = (isTime(type) && this.defaults.canConvert(type, String.class)) ? TimeRules.sample(type)
+					: null;
+			return !isBuiltIn(chosen, TypeDescriptor.valueOf(type)) || (sample != null && !Objects
 				.equals(this.application.convert(sample, String.class), this.defaults.convert(sample, String.class)));
 		});
 	}

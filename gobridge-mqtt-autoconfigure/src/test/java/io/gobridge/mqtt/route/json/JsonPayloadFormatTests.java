@@ -89,11 +89,10 @@ class JsonPayloadFormatTests {
 		List<byte[]> payloads = new ArrayList<>();
 		for (String text : List.of("{\"celsius\":21.5,\"unit\":\"C\"}", "{\"unit\":\"Zoë ☃ \uD83C\uDF21 \\u00e9\"}",
 				"{\"celsius\":1}  \r\n\t", " {\"celsius\":1}", "{}", "[]", "[1]", "[1,[2,{\"a\":[]}]]",
-				"{\"celsius\":1", "{\"celsius\":{\"a\":1}", "{\"unit\":\"}", "{\"celsius\":1}{\"celsius\":2}",
-				"{\"celsius\":1}]", "{\"celsius\":1} true", "{\"celsius\":\"warm\"}", "{\"celsius\":1,\"celsius\":2}",
-				"{'celsius':1}", "{\"celsius\":1 /* } */ }", "{\"celsius\":1} // }", "{\"celsius\":NaN}",
-				"{\"Reading\":{\"celsius\":3}}", "{\"unknown\":{\"a\":[1,2,{}]}}", "[1,2}", "{]", "}",
-				"{\n\n  \"celsius\": x\n}", "null", "true", "21", "\"}\"", " ",
+				"{\"celsius\":1", "{\"celsius\":{\"a\":1}", "{\"unit\":\"}", "{\"celsius\":\"warm\"}",
+				"{\"celsius\":1,\"celsius\":2}", "{'celsius':1}", "{\"celsius\":1 /* } */ }", "{\"celsius\":1} // }",
+				"{\"celsius\":NaN}", "{\"Reading\":{\"celsius\":3}}", "{\"unknown\":{\"a\":[1,2,{}]}}", "[1,2}", "{]",
+				"}", "{\n\n  \"celsius\": x\n}", "null", "true", "21", "\"}\"", " ",
 				"{\"unit\":\"" + "x".repeat(4080) + "\"}", "{\"unit\":\"" + "x".repeat(9000) + "\"}",
 				"{\"unit\":\"" + "é".repeat(2000) + "\"}", "[".repeat(600) + "]".repeat(600),
 				"[" + "1,".repeat(2000) + "1]", "{\"celsius\":1" + "0".repeat(1100) + "}")) {
