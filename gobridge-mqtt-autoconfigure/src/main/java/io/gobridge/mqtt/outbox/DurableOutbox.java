@@ -169,7 +169,7 @@ public final class DurableOutbox implements OutboundFlow, DurablePublishing, Out
 
 	private CompletableFuture<Void> store(OutboxRecord record, WaitingCallers.Caller caller, Duration maxWait) {
 		if (this.outbox.storesOnCaller()) {
-			return this.outbox.store(record);
+			return this.outbox.store(record, maxWait);
 		}
 		long bytes = WRITE_BYTES + record.publish().memorySize() + caller.result.contextSize();
 		boolean rejects = this.settings.onOverflow() == OverflowPolicy.REJECT;

@@ -234,11 +234,16 @@ public final class JdbcOutbox implements Outbox {
 
 	@Override
 	public CompletableFuture<Void> store(OutboxRecord record) {
+		return store(record, Duration.ZERO);
+	}
+
+	@Override
+	public CompletableFuture<Void> store(OutboxRecord record, Duration maxWait) {
 		OutboxRow row = OutboxRow.of(this.plainName, record);
 		try {
 			OutboxBroker broker = this.broker;
 			if (broker != null) {
-				broker.checkWrite(this.store);
+				broker.checkWrite(this.store, maxWait);
 			}
 			checkRoom(this.records.get());
 			ApplicationTransaction transaction = this.store.transactions().current();

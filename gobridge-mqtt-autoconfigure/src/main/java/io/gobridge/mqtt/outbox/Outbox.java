@@ -66,6 +66,15 @@ public interface Outbox {
 	CompletableFuture<Void> store(OutboxRecord record);
 
 	/**
+	 * Like {@link #store(OutboxRecord)}, for an outbox that {@link #storesOnCaller()}.
+	 * @param maxWait how long the caller waits for the outbox to pass from another broker
+	 * to its own
+	 */
+	default CompletableFuture<Void> store(OutboxRecord record, Duration maxWait) {
+		return store(record);
+	}
+
+	/**
 	 * Called when a message was not stored at all: if the calling thread has a
 	 * transaction that would have included it, that must not be committed.
 	 * @param failure why

@@ -1,19 +1,18 @@
 package io.gobridge.mqtt.outbox;
 
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
-import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.store.BrokerName;
 import io.gobridge.mqtt.store.BrokerSchema;
 import io.gobridge.mqtt.store.JdbcFailures;
+import io.gobridge.mqtt.store.JdbcStatements;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.JdbcText;
 import io.gobridge.mqtt.store.StoreException;
@@ -37,9 +36,6 @@ public final class OutboxBroker {
 	private static final String CREATE = "INSERT INTO " + TABLE + " (ADDRESSES, CLUSTER_ID, OUTBOX) VALUES (?, ?, ?)";
 
 	private static final String CHANGE = "UPDATE " + TABLE + " SET ADDRESSES = ?, CLUSTER_ID = ? WHERE OUTBOX = ?";
-
-	/** Long enough for a replica to find that the former owner has gone. */
-	private static final Duration PATIENCE = Duration.ofSeconds(15);
 
 	private static final Duration PAUSE = Duration.ofMillis(200);
 
@@ -67,59 +63,52 @@ public final class OutboxBroker {
 	}
 
 	/**
-	 * Fails if a message that is stored now could be sent to another broker. Waits while
-	 * it is not yet known whose the outbox is.
+	 * Fails if a message that is stored now could be sent to another broker.
+	 * @param maxWait how long to wait for another broker's outbox to pass to this one
 	 */
-	void checkWrite(JdbcStore store) {
-		long start = SessionClock.SYSTEM.nanoTime();
-		while (this.rule.refusal() == null && !this.admitted) {
-			long left = PATIENCE.toNanos() - (SessionClock.SYSTEM.nanoTime() - start);
-			List<BrokerName> recorded = await(look(store), Math.max(left, PAUSE.toNanos()));
-			if (!maySend(recorded)) {
-				if (left <= 0 || Thread.currentThread().isInterrupted()) {
+	void checkWrite(JdbcStore store, Duration maxWait) {
+		List<BrokerName> recorded = null;
+		for (Duration left = maxWait;; left = left.minus(PAUSE)) {
+			StoreException refusal = this.rule.refusal();
+			if (refusal != null) {
+				throw refusal;
+			}
+			if (this.admitted) {
+				return;
+			}
+			// Reads only once, since the waiting publishers may hold all connections.
+			// The rule and prepare() notice a change of the owner.
+			recorded = (recorded != null) ? recorded : store.home().await(sharedRead(store), this::query);
+			if (!admitIfOwn(recorded)) {
+				if (left.compareTo(Duration.ZERO) <= 0 || Thread.currentThread().isInterrupted()) {
 					throw refusal(recorded.get(0));
 				}
 				LockSupport.parkNanos(PAUSE.toNanos());
 			}
 		}
-		StoreException refusal = this.rule.refusal();
-		if (refusal != null) {
-			throw refusal;
-		}
 	}
 
-	/** Reads the record early, since publishers may soon hold all connections. */
+	/** Reads the record in the background, until it is known whose the outbox is. */
 	void prepare(JdbcStore store) {
 		if (!this.admitted && this.rule.refusal() == null) {
-			look(store).thenAccept(this::maySend);
+			sharedRead(store).thenAccept(this::admitIfOwn);
 		}
 	}
 
 	/** Reads the record, unless a read is under way. */
-	private synchronized CompletableFuture<List<BrokerName>> look(JdbcStore store) {
+	private synchronized CompletableFuture<List<BrokerName>> sharedRead(JdbcStore store) {
 		if (this.lastRead.isDone()) {
 			this.lastRead = read(store);
 		}
 		return this.lastRead;
 	}
 
-	private List<BrokerName> await(CompletableFuture<List<BrokerName>> read, long nanos) {
-		try {
-			return read.copy().orTimeout(nanos, TimeUnit.NANOSECONDS).join();
-		}
-		catch (CompletionException ex) {
-			throw (ex.getCause() instanceof RuntimeException failure) ? failure
-					: new StoreException(StoreException.Kind.UNAVAILABLE, "of the outbox '" + this.outbox + "'",
-							"did not answer in time", "Check the database and its pool.", ex.getCause());
-		}
-	}
-
-	private boolean maySend(List<BrokerName> recorded) {
-		boolean may = recorded.isEmpty() || this.rule.maySend(recorded.get(0));
-		if (may) {
+	private boolean admitIfOwn(List<BrokerName> recorded) {
+		boolean own = recorded.isEmpty() || this.rule.maySend(recorded.get(0));
+		if (own) {
 			this.admitted = true;
 		}
-		return may;
+		return own;
 	}
 
 	/**
@@ -130,7 +119,7 @@ public final class OutboxBroker {
 	CompletableFuture<Boolean> hold(JdbcStore store, Supplier<CompletableFuture<Boolean>> take,
 			Supplier<CompletableFuture<Outbox.Size>> size) {
 		return read(store).thenCompose((recorded) -> {
-			CompletableFuture<Boolean> taken = maySend(recorded) ? take.get()
+			CompletableFuture<Boolean> taken = admitIfOwn(recorded) ? take.get()
 					: takeIfAbandoned(recorded.get(0), take, size);
 			return taken.thenCompose((held) -> {
 				this.rule.refuseOutbox(null);
@@ -189,8 +178,11 @@ public final class OutboxBroker {
 		if (!this.schema.isKnown()) {
 			this.schema.found(Objects.requireNonNullElse(sql.queryForObject(BrokerSchema.VERSION, Integer.class), 0));
 		}
-		return this.schema.isMissing() ? List.of()
-				: sql.query(READ, (row, number) -> BrokerName.of(row), text("OUTBOX", this.outbox));
+		return this.schema.isMissing() ? List.of() : sql.execute(this::query);
+	}
+
+	private List<BrokerName> query(Connection connection) throws SQLException {
+		return JdbcStatements.query(connection, READ, BrokerName::of, text("OUTBOX", this.outbox));
 	}
 
 	private boolean record(JdbcTemplate sql) {

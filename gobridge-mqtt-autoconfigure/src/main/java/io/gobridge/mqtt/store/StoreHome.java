@@ -6,6 +6,7 @@ import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -13,18 +14,20 @@ import java.util.function.Consumer;
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.SerialQueue;
 import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.transaction.PoolBypass;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Lets an application's thread find and write to a store's home: the server and schema
- * ({@link TablePlace}) that the store's own threads reach. The store's threads select no
- * tenant. An application's thread may have selected a tenant, and then reaches another
- * schema or server. The caller may hold the pool's last connection, so each wait for the
- * store's threads has a timeout. Thread-safe. Internal.
+ * Lets an application's thread find, read and write to a store's home: the server and
+ * schema ({@link TablePlace}) that the store's own threads reach. The store's threads
+ * select no tenant. An application's thread may have selected a tenant, and then reaches
+ * another schema or server. The caller may hold the pool's last connection, so each wait
+ * for the store's threads has a timeout. Thread-safe. Internal.
  */
 public final class StoreHome {
 
@@ -34,6 +37,12 @@ public final class StoreHome {
 	private static final Duration POOL_WAIT = Duration.ofMillis(250);
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+	private static final String THREAD = "gobridge-mqtt-jdbc-call";
+
+	private static final Executor NEW_THREAD = (task) -> Threads.start(THREAD, null, task);
+
+	private final Executor unpooledReads = new SerialQueue(THREAD, NEW_THREAD);
 
 	private final JdbcStore store;
 
@@ -102,9 +111,34 @@ public final class StoreHome {
 			succeeds(answer.isCompletedExceptionally() ? unpooled : CompletableFuture.anyOf(unpooled, answer), TIMEOUT);
 		}
 		TablePlace found = onServerOf(caller);
-		return (found != null) ? found : Futures.join(answer.exceptionally((failure) -> {
-			throw (failure instanceof RuntimeException cause) ? cause : timedOut();
-		}));
+		return (found != null) ? found : join(answer);
+	}
+
+	/**
+	 * Waits for a read by a store's thread. If that is late while the caller holds a
+	 * connection, a connection outside the pool completes the read, provided that it
+	 * reaches the home. Callers that wait for the same read share that connection.
+	 * @param query makes the same read on a given connection
+	 * @throws StoreException if the read failed or timed out
+	 */
+	public <T> T await(CompletableFuture<T> read, ConnectionCallback<T> query) {
+		JdbcTransactions transactions = this.store.transactions();
+		if (!succeeds(read, POOL_WAIT) && !read.isDone()
+				&& (transactions.current() != null || transactions.holdsIdleConnection())) {
+			TablePlace caller = this.store.join((template) -> template.execute(TablePlace::of));
+			this.unpooledReads.execute(() -> {
+				if (!read.isDone()) {
+					logIn((connection) -> isHome(connection, caller)
+							&& read.complete(query.doInConnection(connection)));
+				}
+			});
+		}
+		return join(read.copy().orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+	}
+
+	private boolean isHome(Connection connection, TablePlace caller) throws SQLException {
+		TablePlace home = onServerOf(caller);
+		return home != null && home.hasTablesOf(TablePlace.of(connection));
 	}
 
 	/**
@@ -155,13 +189,13 @@ public final class StoreHome {
 		// Check again, since the previous connection outside the pool may have found the
 		// home after the caller's own check.
 		if (this.bypass == null || (this.bypass.isDone() && onServerOf(caller) == null)) {
-			this.bypass = CompletableFuture.runAsync(this::logIn,
-					(task) -> Threads.start("gobridge-mqtt-jdbc-call", null, task));
+			this.bypass = CompletableFuture.runAsync(() -> logIn((connection) -> true), NEW_THREAD);
 		}
 		return this.bypass;
 	}
 
-	private void logIn() {
+	/** Notes the place of a connection outside the pool, and then passes it on. */
+	private void logIn(ConnectionCallback<Boolean> then) {
 		TablePlace last = this.known;
 		DataSource unpooled = PoolBypass.of(this.pool);
 		if (unpooled == null) {
@@ -169,6 +203,7 @@ public final class StoreHome {
 		}
 		try (Connection connection = unpooled.getConnection()) {
 			this.login = new Login(TablePlace.of(connection), last);
+			then.doInConnection(connection);
 		}
 		catch (SQLException ex) {
 			// The store's thread reports the cause.
@@ -204,6 +239,12 @@ public final class StoreHome {
 		return future.handle((result, failure) -> failure == null)
 			.completeOnTimeout(false, wait.toMillis(), TimeUnit.MILLISECONDS)
 			.join();
+	}
+
+	private static <T> T join(CompletableFuture<T> timed) {
+		return Futures.join(timed.exceptionally((failure) -> {
+			throw (failure instanceof RuntimeException cause) ? cause : timedOut();
+		}));
 	}
 
 	private static StoreException timedOut() {

@@ -30,7 +30,7 @@ class SystemClockTests {
 						// Timers, pools of threads, and the turns and slots that threads
 						// wait for.
 						"ProcessTimer", "ThreadStarter", "ElasticPool", "PooledSessionLoop", "SuspectSlot",
-						"SettingsFactory", "Overdraft", "OutboxBroker",
+						"SettingsFactory", "Overdraft",
 						// Pools of connections, and ages that a database measures too.
 						"SharedConnections", "ApplicationPools", "JdbcFailures", "AbandonedStatements",
 						"StatementDeadline",

@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.test;
 
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -60,7 +61,8 @@ final class TestOutboxes implements OutboxDecorator {
 		return (Outbox) Proxy.newProxyInstance(Outbox.class.getClassLoader(), new Class<?>[] { Outbox.class },
 				(proxy, method, arguments) -> {
 					if (method.getName().equals("store")) {
-						return store(outbox, transactions, (OutboxRecord) arguments[0]);
+						Duration maxWait = (arguments.length > 1) ? (Duration) arguments[1] : Duration.ZERO;
+						return store(outbox, transactions, (OutboxRecord) arguments[0], maxWait);
 					}
 					if (method.getName().equals("refused") && transactions != null) {
 						transactions.veto((RuntimeException) arguments[0]);
@@ -79,12 +81,12 @@ final class TestOutboxes implements OutboxDecorator {
 					(outbox) -> outbox.size().handle((size, failure) -> failure != null || size.records() == 0).join());
 	}
 
-	private CompletableFuture<Void> store(Outbox outbox, @Nullable OutboxTransactions transactions,
-			OutboxRecord record) {
+	private CompletableFuture<Void> store(Outbox outbox, @Nullable OutboxTransactions transactions, OutboxRecord record,
+			Duration maxWait) {
 		CompletableFuture<Void> write = (transactions != null)
 				? transactions.committed(record.id(), record.publish().topic())
 					.thenCompose((none) -> outbox.store(record))
-				: outbox.store(record);
+				: outbox.store(record, maxWait);
 		this.writes.put(write, Thread.currentThread());
 		write.whenComplete((none, failure) -> this.writes.remove(write));
 		return write;

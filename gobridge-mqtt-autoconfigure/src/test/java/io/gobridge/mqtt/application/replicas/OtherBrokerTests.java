@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.application.replicas;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -126,6 +127,19 @@ class OtherBrokerTests {
 			.runAsync(() -> laptop.template().publishDurably("commands", "astray").stored().join());
 		laptop.engine().start();
 		assertThatThrownBy(stored::join).hasMessageContaining("belongs to");
+	}
+
+	@Test
+	void aPublishWaitsForTheOutboxOfAnotherBrokerOnlyWithinItsTimeout() {
+		begin(DatabaseKind.H2.create());
+		this.site.sql.update("INSERT INTO GOBRIDGE_OUTBOX_BROKER (OUTBOX, ADDRESSES) VALUES ('fleet/default', ?)",
+				"tcp://" + address(this.first));
+		FleetReplica laptop = this.site.replica(this.second.url(), OUTBOX, "auto-startup=false", "publish.timeout=1s");
+		assertThat(CompletableFuture
+			.runAsync(() -> laptop.template().publishDurably("commands", "astray").stored().join()))
+			.failsWithin(Duration.ofSeconds(10))
+			.withThrowableThat()
+			.withMessageContaining("belongs to");
 	}
 
 	@Test
