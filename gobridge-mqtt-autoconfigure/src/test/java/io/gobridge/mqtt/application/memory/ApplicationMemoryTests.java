@@ -51,8 +51,8 @@ class ApplicationMemoryTests {
 
 	@ParameterizedTest
 	@CsvSource({ "longStream, resilient", "manyStreams, resilient", "refusedReplies, resilient",
-			"sessionsAtQos0, resilient", "sessionsAtQos1, resilient", "manyStreams, none", "sessionsAtQos0, none",
-			"sessionsAtQos1, none" })
+			"sessionsAtQos0, resilient", "sessionsAtQos1, resilient", "longStream, none", "manyStreams, none",
+			"refusedReplies, none", "sessionsAtQos0, none", "sessionsAtQos1, none" })
 	void staysWithinTheHeap(String scenario, String preset, @TempDir Path store) {
 		try (MosquittoBroker broker = MosquittoBroker.builder()
 			.acl("topic readwrite in/#", "topic readwrite out")
