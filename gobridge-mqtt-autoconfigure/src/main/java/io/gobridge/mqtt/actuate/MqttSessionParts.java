@@ -14,7 +14,6 @@ import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttRouteSnapshot;
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.route.TransactionalHandler;
-import io.gobridge.mqtt.route.payload.RouteWarnings;
 import io.gobridge.mqtt.route.transaction.TransactionSharing;
 import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.router.traffic.RouteTraffic;
@@ -129,12 +128,6 @@ public record MqttSessionParts(ManagedSession session, Router router, FilterReco
 		RouteRegistration registration = this.registry.find(route);
 		TransactionalHandler handler = (registration != null) ? registration.transactionalHandler() : null;
 		return (handler != null) ? handler.sharing().suspension() : null;
-	}
-
-	/** The values that a route has guessed; none once it is gone. */
-	List<RouteWarnings.Warning> warnings(String route) {
-		RouteRegistration registration = this.registry.find(route);
-		return (registration != null) ? registration.content().warnings().all() : List.of();
 	}
 
 	/** How many deliveries of a route interceptors have skipped; 0 once it is gone. */

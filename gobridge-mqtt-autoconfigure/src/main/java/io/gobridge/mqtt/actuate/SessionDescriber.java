@@ -15,7 +15,6 @@ import io.gobridge.mqtt.reconcile.SubscriptionStatus;
 import io.gobridge.mqtt.retire.RetirementStatus;
 import io.gobridge.mqtt.retire.StoredWork;
 import io.gobridge.mqtt.route.MqttRouteSnapshot;
-import io.gobridge.mqtt.route.payload.RouteWarnings;
 import io.gobridge.mqtt.route.transaction.TransactionSharing;
 import io.gobridge.mqtt.router.dispatch.BlamedCause;
 import io.gobridge.mqtt.router.dispatch.FailureCause;
@@ -155,13 +154,7 @@ record SessionDescriber(ReconcileJournal journal, SessionClock clock, MessageDes
 				parts.skipped(route.id()), (failures != null) ? failures.heldKeyCount() : 0,
 				held.stream().map(SessionDescriber::describe).toList(), describe(parts.pauses().status(route.id())),
 				describe(parts.sharingSuspension(route.id())), (traffic != null) ? traffic.lastReceivedAt() : null,
-				blamed.stream().map(SessionDescriber::describe).toList(),
-				parts.warnings(route.id()).stream().map(SessionDescriber::describe).toList());
-	}
-
-	private static SessionDescription.Warning describe(RouteWarnings.Warning warning) {
-		return new SessionDescription.Warning(warning.guess().name(), warning.place().source().name(),
-				warning.place().property(), warning.problem(), warning.remedy());
+				blamed.stream().map(SessionDescriber::describe).toList(), List.of());
 	}
 
 	private static SessionDescription.Blame describe(BlamedCause blamed) {

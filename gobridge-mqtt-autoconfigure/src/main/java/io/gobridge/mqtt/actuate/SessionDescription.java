@@ -161,15 +161,14 @@ record SessionDescription(String state, @Nullable Boolean leader, @Nullable Stri
 			long held) {
 	}
 
+	/**
+	 * One route. Its {@code warnings} are always empty, but scripts may read the field.
+	 */
 	@JsonInclude(JsonInclude.Include.ALWAYS)
 	record RouteDescription(String id, List<String> topics, String state, long handled, long failed, long deadLettered,
 			long duplicates, long skipped, int heldKeyCount, List<HeldKeyDescription> heldKeys,
 			@Nullable PauseDescription pause, @Nullable SharingSuspended sharingSuspended,
-			@Nullable Instant lastReceivedAt, List<Blame> blamedCauses, List<Warning> warnings) {
-	}
-
-	/** A value that a route has guessed, without the value. */
-	record Warning(String kind, String source, String property, String problem, String remedy) {
+			@Nullable Instant lastReceivedAt, List<Blame> blamedCauses, List<Map<String, String>> warnings) {
 	}
 
 	/** Why a route with a transaction size uses one transaction per message. */

@@ -2,7 +2,6 @@ package io.gobridge.mqtt.baseline;
 
 import java.net.URI;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
@@ -22,7 +21,6 @@ import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.route.OnOutage;
-import io.gobridge.mqtt.route.UserProperty;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.topology.MqttTopologyProvider;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -114,10 +112,6 @@ record ProbeApplication(ApplicationContext context, ScriptedBroker broker, Scrip
 				.with(Property.CORRELATION_DATA, new byte[] { 1 })
 				.with(Property.MESSAGE_EXPIRY_INTERVAL, 3600L)
 				.userProperty("name", "value")
-				// Epoch seconds, which the handler's Instant reads as milliseconds. The
-				// route then warns of the implausible time, so that the endpoint shows a
-				// warning's fields too.
-				.userProperty("time", "1772359200")
 				.build());
 		}
 	}
@@ -258,7 +252,7 @@ record ProbeApplication(ApplicationContext context, ScriptedBroker broker, Scrip
 		@MqttRoute(id = "narrow", topic = "narrow/#", session = "narrow")
 		@MqttRoute(id = "probe", topic = "probe/#", session = "default")
 		@MqttRoute(id = "refused", topic = "refused/#", session = "exclusive")
-		void handle(String payload, @UserProperty(name = "time", required = false) Instant time) {
+		void handle(String payload) {
 			if (!this.repaired) {
 				throw new IllegalStateException("Not repaired yet");
 			}

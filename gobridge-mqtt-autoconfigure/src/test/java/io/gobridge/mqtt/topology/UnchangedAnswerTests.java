@@ -3,7 +3,6 @@ package io.gobridge.mqtt.topology;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -56,7 +55,7 @@ class UnchangedAnswerTests extends ProviderFixture {
 	}
 
 	@Test
-	void anUnchangedAnswerKeepsMetersWarningsPausesRetriesAndHeldKeys() {
+	void anUnchangedAnswerKeepsMetersPausesRetriesAndHeldKeys() {
 		AtomicInteger attempts = new AtomicInteger();
 		this.answer = (topology) -> {
 			routes("paused", "held").provide(topology);
@@ -64,7 +63,7 @@ class UnchangedAnswerTests extends ProviderFixture {
 				if (text.equals("bad")) {
 					throw new IllegalStateException("Attempt " + attempts.incrementAndGet());
 				}
-				this.handled.add("times/" + context.topicVariable("at", Instant.class).toEpochMilli());
+				this.handled.add("times/" + context.topicVariable("at", Integer.class));
 			}));
 		};
 		RunningTopology instance = start(application(Metrics.class), "route.retry.initial-interval=1h",
@@ -73,12 +72,10 @@ class UnchangedAnswerTests extends ProviderFixture {
 		instance.bean(MqttRouteRegistry.class).pause("paused").join();
 		instance.parts().pauses().pausePersistently(instance.parts().registry().find("held")).join();
 		deliver("times/0", "bad");
-		// Give the route a warning that must survive: this topic has epoch seconds, which
-		// are read as milliseconds.
-		assertHandles("times/1772359200");
+		assertHandles("times/1");
 		JsonNode routes = await().until(() -> instance.endpoint(Show.ALWAYS).path("routes"),
 				(all) -> all.at("/2/heldKeyCount").asInt() == 1 && all.at("/2/handled").asInt() == 1);
-		assertThat(routes.at("/2/warnings")).hasSize(1);
+		assertThat(routes.at("/2/warnings")).hasToString("[]");
 		assertThat(routes.findValuesAsString("state")).containsExactly("PAUSED", "PAUSED", "RUNNING");
 		MeterRegistry registry = instance.bean(MeterRegistry.class);
 		assertThat(registry.getMeters()).anyMatch((meter) -> "times".equals(meter.getId().getTag("route")));
@@ -88,7 +85,7 @@ class UnchangedAnswerTests extends ProviderFixture {
 		refreshOften(instance);
 
 		assertThat(instance.endpoint(Show.ALWAYS).path("routes")).isEqualTo(routes);
-		assertHandles("times/1772359201");
+		assertHandles("times/2");
 		assertThat(attempts).hasValue(1);
 		assertThat(removed).isEmpty();
 	}

@@ -4,8 +4,8 @@
 
 import { mayWrite, routePath } from "./access.js";
 import { askToDiscard } from "./discard.js";
-import { $, button, element, keep, setNotice, setPill, setText, setTone, setVisible } from "./dom.js";
-import { NAMES, NONE, ago, causeText, count, duration, plural, rate, sentence, simpleName, some, time } from "./format.js";
+import { $, button, element, setNotice, setPill, setText, setTone, setVisible } from "./dom.js";
+import { NAMES, NONE, ago, causeText, count, duration, plural, rate, simpleName, some, time } from "./format.js";
 import { send } from "./http.js";
 import { offerMatch } from "./match.js";
 import { NOTABLE_LAG } from "./model.js";
@@ -36,8 +36,7 @@ function toggle(route) {
 }
 
 function create(current) {
-	return createRow(COLUMNS, [element("strong"), " ", element("code", "muted"), element("p", "detail"),
-		element("details", "warnings", element("summary", "detail"), element("ul"))],
+	return createRow(COLUMNS, [element("strong"), " ", element("code", "muted"), element("p", "detail")],
 		[element("span", "pill")], [], [], [], [], [], [createPlot()], [
 			button("Open", () => openRoute(current())),
 			button("Move", () => askToMove(current())),
@@ -72,18 +71,6 @@ function detailOf({ blamedCauses, heldKeyCount, heldKeys, catchUp, lag, pause, s
 	].filter(Boolean).join(" · ");
 }
 
-/** What the route has guessed. A stranded backlog and an older leader have no such list. */
-function updateWarnings(details, { warnings = [] }) {
-	const [summary, list] = details.children;
-	setVisible(details, warnings.length > 0);
-	setText(summary, `Guessed values in ${some([...new Set(warnings.map(({ property }) => property))])}`);
-	keep(list, warnings, ({ kind, source, property }) => `${kind} ${source} ${property}`,
-		() => element("li", "", element("p"), element("p", "remedy")), (entry, { problem, remedy }) => {
-			setText(entry.firstChild, sentence(problem));
-			setText(entry.lastChild, remedy);
-		});
-}
-
 function updateActions([open, move, discard, pause], route) {
 	const writable = mayWrite("mqtt") && !route.isStale && !route.isVacant;
 	setVisible(open, !route.isStale && !route.isVacant && (route.backlog != null || hasTraffic(route)));
@@ -103,7 +90,6 @@ function update(row, route) {
 	setText(name.children[0], showsSessions ? `${route.session} / ${route.id}` : route.id);
 	setText(name.children[1], route.state ? some(route.topics) : "no such route");
 	setNotice(name.children[2], detailOf(route));
-	updateWarnings(name.children[3], route);
 	setPill(state.firstChild, route.label, route.tone);
 	setText(perSecond, rate(route.rate));
 	setText(backlog, count(route.backlog));
@@ -130,16 +116,11 @@ function notableLag({ lag }) {
 	return (lag >= NOTABLE_LAG) ? lag : 0;
 }
 
-function hasWarnings({ warnings }) {
-	return Number(warnings?.length > 0);
-}
-
 export function showRoutes(routes, withSessions) {
 	showsSessions = withSessions;
 	offerMatch(routes);
 	table.show([...routes].sort((first, second) => first.urgency - second.urgency
-		|| notableLag(second) - notableLag(first) || hasWarnings(second) - hasWarnings(first)
-		|| NAMES.compare(first.key, second.key)),
+		|| notableLag(second) - notableLag(first) || NAMES.compare(first.key, second.key)),
 	"No routes. To add a route, annotate a method with @MqttRoute.");
 }
 

@@ -2,7 +2,6 @@ package io.gobridge.mqtt.sample.telemetry;
 
 import java.net.ConnectException;
 import java.sql.SQLException;
-import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -258,28 +257,6 @@ class ConsoleQuestionsTests {
 	}
 
 	@Test
-	void showsWhyEveryValueIsNull() {
-		this.registry
-			.register(MqttRouteDefinition.builder("plugs").topic("plugs/+").handler(Plug.class, (plug, context) -> {
-			}).build())
-			.join();
-		publish(Stream.of("plugs/1"), "{\"Time\": \"2026-07-01T07:17:52\", \"Relay\": 1}");
-		publish(Stream.of("plugs/2"), "{\"time\": \"2026-07-01T07:17:52\", \"relay\": 2}");
-		awaitSettled("plugs", 2);
-		open("reader");
-
-		this.page.awaitRow("#routes", "plugs", "Guessed values in Plug", "Running");
-		this.page.press("#routes tbody tr", "plugs", this.page.text("#routes summary"));
-		this.page.awaitRow("#routes", "set no property", "accept-case-insensitive-properties=true",
-				"For Plug.time in the payload", "For Plug.relay in the payload");
-		this.page.assertTextOnlyWithinTheScreen();
-		this.browser.executeCdpCommand("Emulation.setDeviceMetricsOverride",
-				Map.of("width", 360, "height", 800, "deviceScaleFactor", 1, "mobile", true));
-		this.page.assertTextOnlyWithinTheScreen();
-		this.registry.unregister("plugs").join();
-	}
-
-	@Test
 	void aReloadTakesAllStaticFilesFromTheBrowsersCache() {
 		open("reader");
 		this.page.awaitRow("#routes", "readings");
@@ -317,9 +294,6 @@ class ConsoleQuestionsTests {
 		this.browser.get(this.application.getEnvironment()
 			.resolvePlaceholders("http://127.0.0.1:${local.server.port}/actuator/mqttconsole"));
 		this.page.signIn(user);
-	}
-
-	record Plug(Date time, Boolean relay) {
 	}
 
 }

@@ -79,8 +79,6 @@ class MonitoringTests {
 					annotations.path("summary").asString());
 			runbooks.add(annotations.path("runbook_url").asString());
 		}
-		// A guessed value has no meter, so only the log and the console lead there.
-		runbooks.add(Runbook.GUESSED_VALUE.toString());
 		assertThat(runbooks)
 			.containsExactlyInAnyOrderElementsOf(Arrays.stream(Runbook.values()).map(Runbook::toString).toList());
 	}
