@@ -41,8 +41,6 @@ public enum Runbook {
 	/** Messages fail for good. */
 	DEAD_LETTERS_GROWING,
 
-	/** A route reads a value that its publisher may not have meant. */
-
 	/** A store has no room for another record. */
 	STORE_FULL,
 

@@ -142,8 +142,7 @@ class ContentTypeTests {
 			.contains("not a valid double", "'value'")
 			.doesNotContain("secret");
 		assertThat(failure(CBOR, String.class, new Sent(READING_IN_CBOR))).contains("an object is not a valid String");
-		assertThat(failure(CBOR, Reading.class, new Sent(Compressed.deflate("x", false))))
-			.endsWith("content-encoding=deflate");
+		assertThat(failure(CBOR, Reading.class, new Sent(Compressed.deflate("x", false)))).contains("content-encoding");
 	}
 
 	@Test

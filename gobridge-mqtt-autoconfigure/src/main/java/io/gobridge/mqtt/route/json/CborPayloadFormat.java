@@ -40,7 +40,7 @@ public final class CborPayloadFormat extends JacksonPayloadFormat {
 	@Override
 	public String describe(Exception failure) {
 		return JsonFailures.describe(failure, "CBOR",
-				"the CBOR is corrupt or cut off, or it is not CBOR although the content type of the message or its route says so");
+				"the CBOR is corrupt or cut off, or it is not CBOR although the content type of the message or its route says so. If it is compressed, set the route's content-encoding");
 	}
 
 }
