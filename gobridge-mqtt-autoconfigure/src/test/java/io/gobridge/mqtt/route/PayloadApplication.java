@@ -2,7 +2,10 @@ package io.gobridge.mqtt.route;
 
 import java.lang.reflect.Type;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
@@ -14,13 +17,17 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.ParameterizedTypeReference;
 
 /** An application that never connects: the test calls the handlers of its routes. */
-final class PayloadApplication implements AutoCloseable {
+public final class PayloadApplication implements AutoCloseable {
 
 	private final ConfigurableApplicationContext context;
 
+	private final Map<Object, MqttRouteHandler> shared = new HashMap<>();
+
+	private final List<Object> received = new ArrayList<>();
+
 	private int routes;
 
-	PayloadApplication(List<Class<?>> configurations, String... properties) {
+	public PayloadApplication(List<Class<?>> configurations, String... properties) {
 		this.context = TestApplication.of(configurations.toArray(Class<?>[]::new))
 			.sources(JacksonAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class)
 			.mqtt("url=mqtt://127.0.0.1:1", "session.mode=ephemeral", "auto-startup=false")
@@ -62,6 +69,33 @@ final class PayloadApplication implements AutoCloseable {
 
 	Object read(Type type, MqttDelivery delivery) throws Exception {
 		return readAll(type, delivery).get(0);
+	}
+
+	/** Like {@code read}, but with one route for all calls with the same type. */
+	public Object convert(Type type, MqttDelivery delivery) throws Exception {
+		return call(type, delivery, (route, sink) -> route.handler(ParameterizedTypeReference.forType(type),
+				(value, context) -> sink.accept(value)));
+	}
+
+	/** Converts JSON that is written with single quotes. */
+	Object convert(Type type, String json) throws Exception {
+		return convert(type, TestDelivery.of("dev/7/state", json.replace('\'', '"')));
+	}
+
+	/**
+	 * Passes a delivery to the route with the given key, which the first call registers.
+	 * Returns what the route's handler has put into the sink.
+	 */
+	Object call(Object key, MqttDelivery delivery, BiConsumer<MqttRouteDefinitionBuilder, Consumer<Object>> handler)
+			throws Exception {
+		this.received.clear();
+		this.shared.computeIfAbsent(key, (absent) -> route((route) -> handler.accept(route, this.received::add)))
+			.handle(delivery, new TestAcknowledgment());
+		return this.received.get(0);
+	}
+
+	<T> T bean(Class<T> type) {
+		return this.context.getBean(type);
 	}
 
 	@Override

@@ -31,7 +31,7 @@ class KotlinSnippetTests {
 	}
 
 	@Test
-	fun theHandlerForwardsBareText() {
+	fun theHandlerForwardsBareTextButNoPosition() {
 		ScriptedBroker.run().respondWith(Responder.standard().or(Responder.acknowledging())).use { broker ->
 			AnnotationConfigApplicationContext().use { context ->
 				TestPropertyValues.of("gobridge.mqtt.url=${broker.url()}", "gobridge.mqtt.session.mode=ephemeral")
@@ -44,16 +44,17 @@ class KotlinSnippetTests {
 					Packets.publish("plugs/7/power").qos(1, 1).payload("on").build(),
 					Packets.publish("plugs/7/power").qos(1, 2).payload("OFF").userProperty("tenant", "acme").build(),
 					Packets.publish("plugs/7/power").qos(1, 3).payload("1").build(),
+					Packets.publish("plugs/7/power").qos(1, 4).payload("off").build(),
 				)
-				connection.awaitPacket("PUBACK") { it.type() == PacketType.PUBACK && it.acknowledgement().packetId() == 3 }
+				connection.awaitPacket("PUBACK") { it.type() == PacketType.PUBACK && it.acknowledgement().packetId() == 4 }
 				val published = connection.packets(PacketType.PUBLISH).map { it.publish() }
 				assertThat(published.map { "${it.topic()} ${String(it.payload())}" })
-					.containsExactly("tenants/none/7 ON", "tenants/acme/7 OFF", "tenants/none/7 ON")
+					.containsExactly("tenants/none/7 ON", "tenants/acme/7 OFF", "tenants/none/7 OFF")
 			}
 		}
 	}
 
-	enum class Power { OFF, ON } // 0 and 1 are read by position
+	enum class Power { OFF, ON }
 
 	@Component
 	class Plugs(private val mqtt: MqttOperations) {
