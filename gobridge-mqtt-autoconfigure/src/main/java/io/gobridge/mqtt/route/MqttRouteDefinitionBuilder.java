@@ -115,9 +115,7 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 
 	MqttRouteDefinitionBuilder(String id) {
 		this.id = id;
-		}
-
-
+	}
 
 	/**
 	 * Adds topic filters or templates.

@@ -157,6 +157,16 @@ class ValueRuleTests {
 			.withMessageContaining(member);
 	}
 
+	@ParameterizedTest
+	@CsvSource(quoteCharacter = '"',
+			value = { "java.util.OptionalInt, 21.9", "java.util.OptionalLong, 21.9", "java.util.OptionalDouble, '70F'",
+					"java.util.concurrent.atomic.AtomicLong, 21.9", "java.util.concurrent.atomic.AtomicBoolean, -1" })
+	void holdersOfPrimitivesAreRefusedAlike(Class<?> type, String sent) {
+		assertThatExceptionOfType(MqttConversionException.class)
+			.isThrownBy(() -> Carrier.RECORD.read(APPLICATION, type, sent))
+			.withMessageContaining("level");
+	}
+
 	@Test
 	void primitiveArraysReadWhatTheyHold() throws Exception {
 		Primitives read = (Primitives) APPLICATION.convert(Primitives.class,
@@ -216,8 +226,7 @@ class ValueRuleTests {
 
 	@Test
 	void anSqlDateReadsADay() throws Exception {
-		assertThat(Carrier.RECORD.read(APPLICATION, java.sql.Date.class, "'2026-03-01'"))
-			.isInstanceOf(java.sql.Date.class);
+		assertThat(Carrier.RECORD.read(APPLICATION, java.sql.Date.class, "'2026-03-01'")).hasToString("2026-03-01");
 	}
 
 	@ParameterizedTest
@@ -286,10 +295,11 @@ class ValueRuleTests {
 		String value = sent.replace("'", "");
 		for (Carrier carrier : carriers(places)) {
 			String outcome = outcome(application, carrier, type, sent);
-			// A single digit may also be part of the remedy.
+			// A single digit may also be part of the remedy, and a topic is no secret.
+			boolean secret = value.length() > 1 && carrier != Carrier.TOPIC_VARIABLE;
 			if (!outcome.startsWith("Refused: ") || !outcome.contains(carrier.name(Carrier.type(type)))
 					|| !Pattern.compile(remedy).matcher(outcome).find()
-					|| (value.length() > 1 && outcome.replaceAll("route-\\d+", "").contains(value))) {
+					|| (secret && outcome.replaceAll("route-\\d+", "").contains(value))) {
 				results.put(carrier, outcome);
 			}
 		}

@@ -21,5 +21,4 @@ record DecodedDelivery(MqttDelivery original, byte[] payload, @Nullable String c
 		return contentType != null && !contentType.isBlank();
 	}
 
-
 }

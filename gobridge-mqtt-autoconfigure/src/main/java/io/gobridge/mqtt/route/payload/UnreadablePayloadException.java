@@ -14,8 +14,6 @@ public final class UnreadablePayloadException extends RuntimeException {
 
 	private final boolean valueFree;
 
-	
-
 	UnreadablePayloadException(String message) {
 		this(message, null);
 	}
