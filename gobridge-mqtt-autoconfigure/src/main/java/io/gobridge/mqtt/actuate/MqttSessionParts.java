@@ -130,6 +130,8 @@ public record MqttSessionParts(ManagedSession session, Router router, FilterReco
 		return (handler != null) ? handler.sharing().suspension() : null;
 	}
 
+
+
 	/** How many deliveries of a route interceptors have skipped; 0 once it is gone. */
 	long skipped(String route) {
 		RouteRegistration registration = this.registry.find(route);

@@ -157,8 +157,11 @@ record SessionDescriber(ReconcileJournal journal, SessionClock clock, MessageDes
 				parts.skipped(route.id()), (failures != null) ? failures.heldKeyCount() : 0,
 				held.stream().map(SessionDescriber::describe).toList(), describe(parts.pauses().status(route.id())),
 				describe(parts.sharingSuspension(route.id())), (traffic != null) ? traffic.lastReceivedAt() : null,
-				blamed.stream().map(SessionDescriber::describe).toList(), List.of());
+				blamed.stream().map(SessionDescriber::describe).toList(),
+				List.of());
 	}
+
+
 
 	private static SessionDescription.Blame describe(BlamedCause blamed) {
 		return new SessionDescription.Blame(describe(blamed.cause()), blamed.since(), blamed.lastSeen());

@@ -42,15 +42,13 @@ class JacksonPayloadConfiguration {
 	PayloadCodec mqttPayloadCodec(ListableBeanFactory beanFactory, ObjectProvider<JsonMapper> mapper,
 			ObjectProvider<CborPayloadFormat> cbor, MqttProperties properties, Environment environment) {
 		JsonMapper json = mapper(beanFactory, mapper, properties.getJsonMapper());
-		return new PayloadCodec(new JsonPayloadFormat(json, cbor.getIfAvailable(), configured(environment)),
-				new JsonPayloadWriter(json));
+		return new PayloadCodec(new JsonPayloadFormat(json, cbor.getIfAvailable(), configured(environment)), new JsonPayloadWriter(json));
 	}
 
 	private static Predicate<String> configured(Environment environment) {
 		Binder binder = Binder.get(environment);
 		Map<String, Boolean> known = new ConcurrentHashMap<>();
-		return (name) -> known.computeIfAbsent(name,
-				(key) -> binder.bind("spring.jackson." + key, String.class).isBound());
+		return (name) -> known.computeIfAbsent(name, (key) -> binder.bind("spring.jackson." + key, String.class).isBound());
 	}
 
 	private static JsonMapper mapper(ListableBeanFactory beanFactory, ObjectProvider<JsonMapper> mapper,

@@ -28,8 +28,7 @@ public interface BuiltInPayloadFormat extends PayloadFormat {
 	@Nullable String findIgnoredDeserializer(Type type);
 
 	/**
-	 * Whether a payload is well-formed, but as a whole of another kind than its type
-	 * needs.
+	 * Whether a payload is well-formed, but as a whole of another kind than its type needs.
 	 * @param failure the exception of a decoder
 	 * @return whether a converter from text may read the payload instead
 	 */

@@ -194,10 +194,7 @@ final class HandlerArguments {
 			}
 			catch (Exception ex) {
 				// Spring's exceptions quote the values of headers here.
-				throw ValueFreeText.mark(new MqttConversionException(
-						RefusedValueException.appendTo("The header '" + name + "' is missing or cannot be converted to "
-								+ parameter.getParameterType().getTypeName(), ex),
-						ex));
+				throw ValueFreeText.mark(new MqttConversionException(RefusedValueException.appendTo("The header '" + name + "' is missing or cannot be converted to " + parameter.getParameterType().getTypeName(), ex), ex));
 			}
 		};
 	}

@@ -62,9 +62,7 @@ final class HandlerInvocation {
 		return content;
 	}
 
-	/**
-	 * Returns the value of a converted payload, and keeps its other readings for a key.
-	 */
+	/** Returns the value of a converted payload, and keeps its other readings for a key. */
 	@Nullable Object keep(@Nullable Object converted) {
 		if (converted instanceof Reinterpreted readings) {
 			this.reinterpreted = readings;

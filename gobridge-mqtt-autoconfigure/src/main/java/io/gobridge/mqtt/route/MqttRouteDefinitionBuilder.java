@@ -115,7 +115,9 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 
 	MqttRouteDefinitionBuilder(String id) {
 		this.id = id;
-	}
+		}
+
+
 
 	/**
 	 * Adds topic filters or templates.

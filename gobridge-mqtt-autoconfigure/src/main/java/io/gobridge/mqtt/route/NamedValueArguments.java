@@ -52,7 +52,7 @@ record NamedValueArguments(ConversionService conversionService, RouteTemplates t
 					"Make the parameter Optional or @Nullable.");
 		}
 		// Topics are logged anyway, so their parts may be too.
-		Conversion conversion = conversion(parameter, !parameter.isOptional(),
+		Conversion conversion = conversion(parameter, !parameter.isOptional(), 
 				(value) -> "topic variable '" + name + "' is " + TopicNames.printable(value) + ", which");
 		return HandlerArgument.of((delivery) -> conversion.apply(this.templates.variable(delivery.topic(), indexes)));
 	}
@@ -82,7 +82,7 @@ record NamedValueArguments(ConversionService conversionService, RouteTemplates t
 					"Declare a List<String>, which gets all, or one value.");
 		}
 		boolean required = annotation.required() && !parameter.isOptional();
-		Conversion conversion = conversion(parameter, required,
+		Conversion conversion = conversion(parameter, required, 
 				(value) -> "user property '" + name + "'" + (value.isBlank() ? " is empty, and" : ""));
 		if (!annotation.required() && parameter.getParameterType().isPrimitive()
 				&& !KotlinDefaults.hasDefault(parameter)) {
@@ -99,7 +99,8 @@ record NamedValueArguments(ConversionService conversionService, RouteTemplates t
 		});
 	}
 
-	private Conversion conversion(MethodParameter parameter, boolean required, UnaryOperator<String> what) {
+	private Conversion conversion(MethodParameter parameter, boolean required, 
+			UnaryOperator<String> what) {
 		MethodParameter nested = parameter.nestedIfOptional();
 		TypeDescriptor target = new TypeDescriptor(nested);
 		boolean defaulted = KotlinDefaults.hasDefault(parameter);
@@ -119,15 +120,15 @@ record NamedValueArguments(ConversionService conversionService, RouteTemplates t
 				// Spring's converters make null of empty text.
 				Object converted = this.conversionService.convert(value, STRING, target);
 				if (converted != null || !required) {
-
+					
 					return converted;
 				}
 			}
 			catch (ConversionException ex) {
 				failure = ex;
 			}
-			throw ValueFreeText.mark(new MqttConversionException(RefusedValueException
-				.appendTo("The " + what.apply(value) + " cannot be converted to " + target, failure), failure));
+			throw ValueFreeText.mark(new MqttConversionException(
+					RefusedValueException.appendTo("The " + what.apply(value) + " cannot be converted to " + target, failure), failure));
 		};
 		return (nested == parameter) ? conversion : (value) -> Optional.ofNullable(conversion.apply(value));
 	}

@@ -225,10 +225,7 @@ final class PayloadHandlers<T> {
 
 		private static MqttConversionException failure(String name, String value, Class<?> type,
 				@Nullable ConversionException ex) {
-			return ValueFreeText.mark(new MqttConversionException(
-					RefusedValueException.appendTo("The topic variable '" + name + "' is " + TopicNames.printable(value)
-							+ ", which cannot be converted to " + type.getTypeName(), ex),
-					ex));
+			return ValueFreeText.mark(new MqttConversionException(RefusedValueException.appendTo("The topic variable '" + name + "' is " + TopicNames.printable(value) + ", which cannot be converted to " + type.getTypeName(), ex), ex));
 		}
 
 	}

@@ -50,8 +50,8 @@ public final class TransactedMessage {
 	 * Computes the de-duplication key from the decompressed content. Compressed copies of
 	 * a message can differ, since gzip has the time of compression in its header.
 	 */
-	private static MessageKeys.Key key(KeyExpression expression, HandlerInvocation invocation,
-			StagedHandler.Input input) throws Exception {
+	private static MessageKeys.Key key(KeyExpression expression, HandlerInvocation invocation, StagedHandler.Input input)
+			throws Exception {
 		MqttDelivery content = invocation.content();
 		Reinterpreted readings = invocation.reinterpreted();
 		return (readings != null) ? expression.keyOfReadings(content, readings)

@@ -53,10 +53,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-/**
- * The rules for values hold wherever Jackson can find a value, and for every kind of
- * class.
- */
+/** The rules for values hold wherever Jackson can find a value, and for every kind of class. */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
 class PayloadShapeTests {
@@ -111,11 +108,10 @@ class PayloadShapeTests {
 				arguments(Timestamp.class, "'2026-07-01T07:17:52.000'", NO_OFFSET),
 				arguments(Date.class, "'2026-07-01'", NO_OFFSET), arguments(Instant.class, "177235920000", "year 2286"),
 				arguments(Boolean.class, "37", NOT_A_BOOLEAN), arguments(Boolean.class, "-1", NOT_A_BOOLEAN),
-				arguments(Byte.class, "200", "does not fit a byte"),
-				arguments(Boolean.class, "4294967296", NOT_A_BOOLEAN), arguments(Long.class, "21.5", "fraction"),
-				arguments(BigInteger.class, "21.5", "fraction"), arguments(Double.class, "'70F'", "a unit"),
-				arguments(Float.class, "1e39", "out of range"), arguments(Power.class, "2", "any constant"),
-				arguments(Power.class, "'2'", "any constant"));
+				arguments(Byte.class, "200", "does not fit a byte"), arguments(Boolean.class, "4294967296", NOT_A_BOOLEAN),
+				arguments(Long.class, "21.5", "fraction"), arguments(BigInteger.class, "21.5", "fraction"),
+				arguments(Double.class, "'70F'", "a unit"), arguments(Float.class, "1e39", "out of range"),
+				arguments(Power.class, "2", "any constant"), arguments(Power.class, "'2'", "any constant"));
 	}
 
 	@ParameterizedTest
@@ -192,8 +188,8 @@ class PayloadShapeTests {
 				handler.handle(json("{'time':'2026-07-01T07:17:52'}"), new TestAcknowledgment());
 				for (int i = 0; i < 50; i++) {
 					handler.handle(json(STRANGE), new TestAcknowledgment());
-				}
-			})).singleElement(InstanceOfAssertFactories.STRING).contains(NO_PROPERTY);
+}
+})).singleElement(InstanceOfAssertFactories.STRING).contains(NO_PROPERTY);
 		}
 		assertThat(this.handled).filteredOn(new Sensor(null, null)::equals).hasSize(4 * 50);
 	}
@@ -209,7 +205,8 @@ class PayloadShapeTests {
 	static Stream<Arguments> aCleanPayloadCausesNoWarning() {
 		return Stream.of(arguments(Sensor.class, "{}"), arguments(Sensor.class, "{'time':null,'rssi':1}"),
 				arguments(Sensor.class, "{'rssi':1,'energy':{},'lqi':[2]}"),
-				arguments(Sensor.class, "{'a':1,'time':'2026-07-01T07:17:52','z':2}"), arguments(Map.class, PLUG),
+				arguments(Sensor.class, "{'a':1,'time':'2026-07-01T07:17:52','z':2}"),
+				 arguments(Map.class, PLUG),
 				arguments(JsonNode.class, PLUG), arguments(Sensor[].class, "[]"),
 				arguments(Sensor[].class, "[{},null]"), arguments(Map[].class, "[" + PLUG + "]"),
 				arguments(Anything.class, PLUG), arguments(Delegating.class, PLUG), arguments(Signal.class, PLUG),
@@ -230,8 +227,7 @@ class PayloadShapeTests {
 
 	@Test
 	void theRemediesWork(CapturedOutput output) {
-		try (PayloadApplication advised = new PayloadApplication(List.of(),
-				"spring.jackson.mapper.accept-case-insensitive-properties=true",
+		try (PayloadApplication advised = new PayloadApplication(List.of(), "spring.jackson.mapper.accept-case-insensitive-properties=true",
 				"spring.jackson.time-zone=America/Los_Angeles")) {
 			assertThat(warnings(output, () -> {
 				assertThat(advised.read(Sensor.class, json(PLUG)))

@@ -9,16 +9,15 @@ import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.ObjectReader;
 
 /**
- * Reads CBOR with Jackson, with the same rules and errors as JSON. Refers to no class of
- * Jackson's CBOR module, which is an optional dependency.
+ * Reads CBOR with Jackson, with the same rules and errors as JSON. Refers to no class
+ * of Jackson's CBOR module, which is an optional dependency.
  */
 public final class CborPayloadFormat extends JacksonPayloadFormat {
 
 	/**
 	 * Creates a format with the CBOR mapper of the application.
 	 * @param mapper reads the payloads; thread-safe
-	 * @param configured whether the application has set a property below
-	 * {@code spring.jackson}
+	 * @param configured whether the application has set a property below {@code spring.jackson}
 	 */
 	public CborPayloadFormat(ObjectMapper mapper, Predicate<String> configured) {
 		super(mapper, configured);
@@ -39,8 +38,7 @@ public final class CborPayloadFormat extends JacksonPayloadFormat {
 
 	@Override
 	public String describe(Exception failure) {
-		return JsonFailures.describe(failure, "CBOR",
-				"the CBOR is corrupt, or it is not CBOR although the content type of the message or its route says so");
+		return JsonFailures.describe(failure, "CBOR", "the CBOR is corrupt, or it is not CBOR although the content type of the message or its route says so");
 	}
 
 }

@@ -69,12 +69,7 @@ final class EnumRule extends EnumDeserializer {
 		if (exact != null || names.find(name) != null) {
 			return (exact != null) ? exact : names.find(name);
 		}
-		List<Object> similar = names.keys()
-			.stream()
-			.filter(name::equalsIgnoreCase)
-			.map(names::find)
-			.distinct()
-			.toList();
+		List<Object> similar = names.keys().stream().filter(name::equalsIgnoreCase).map(names::find).distinct().toList();
 		if (this.anyCase && !this._caseInsensitive && !similar.isEmpty()) {
 			if (similar.size() > 1) {
 				throw TextRules.ambiguousConstant(handledType());

@@ -33,10 +33,7 @@ final class ForeignTrees {
 		return (library != null) ? library : libraryOf(type.getSuperclass());
 	}
 
-	/**
-	 * Returns why a type cannot be read, and the remedy, if it is a tree of another
-	 * library.
-	 */
+	/** Returns why a type cannot be read, and the remedy, if it is a tree of another library. */
 	static @Nullable String explain(Class<?> type) {
 		String library = libraryOf(type);
 		return (library != null) ? "Jackson 3 cannot read a tree of " + library

@@ -153,10 +153,7 @@ final class IgnoredAnnotations {
 		}
 	}
 
-	/**
-	 * An annotation on a class, or on the field, method or parameter named
-	 * {@code member}.
-	 */
+	/** An annotation on a class, or on the field, method or parameter named {@code member}. */
 	private record Ignored(Annotation annotation, Class<?> owner, @Nullable String member) {
 
 		/** The values of the matching attributes, other than their defaults. */

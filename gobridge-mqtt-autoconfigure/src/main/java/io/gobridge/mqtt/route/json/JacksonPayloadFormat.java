@@ -59,8 +59,7 @@ abstract class JacksonPayloadFormat implements BuiltInPayloadFormat {
 		if (classes.stream().noneMatch(IgnoredAnnotations::hasDeserializer)) {
 			return null;
 		}
-		// Only Jackson knows which classes it reads as beans. It builds subtypes on
-		// demand.
+		// Only Jackson knows which classes it reads as beans. It builds subtypes on demand.
 		List<Type> roots = new ArrayList<>(List.of(type));
 		classes.stream()
 			.filter((each) -> classes.stream().anyMatch((base) -> base != each && base.isAssignableFrom(each)))

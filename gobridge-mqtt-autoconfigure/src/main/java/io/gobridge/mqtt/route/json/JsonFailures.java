@@ -114,8 +114,7 @@ final class JsonFailures {
 			return NOT_A_TIMESTAMP;
 		}
 		if (failure instanceof InvalidDefinitionException definition) {
-			String tree = (definition.getType() != null) ? ForeignTrees.explain(definition.getType().getRawClass())
-					: null;
+			String tree = (definition.getType() != null) ? ForeignTrees.explain(definition.getType().getRawClass()) : null;
 			return (tree != null) ? tree : "Jackson cannot create the type, whatever the payload";
 		}
 		return (failure instanceof MismatchedInputException mismatch) ? mismatch(mismatch) : null;
@@ -140,8 +139,7 @@ final class JsonFailures {
 			return element.isPrimitive() ? missingPrimitive(element) : MISSING;
 		}
 		if (type.isEnum()) {
-			return "a value stands for none of " + LogText.some(Arrays.asList(type.getEnumConstants()))
-					+ UNKNOWN_CONSTANTS;
+			return "a value stands for none of " + LogText.some(Arrays.asList(type.getEnumConstants())) + UNKNOWN_CONSTANTS;
 		}
 		if (TemporalAccessor.class.isAssignableFrom(type) || Date.class.isAssignableFrom(type)) {
 			return NOT_A_TIMESTAMP;

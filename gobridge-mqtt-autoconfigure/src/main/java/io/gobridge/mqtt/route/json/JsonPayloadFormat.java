@@ -40,8 +40,7 @@ public final class JsonPayloadFormat extends JacksonPayloadFormat {
 	 * Creates a format that has one for CBOR beside it.
 	 * @param mapper reads the payloads; thread-safe
 	 * @param cbor reads those that are CBOR, or {@code null}
-	 * @param configured whether the application has set a property below
-	 * {@code spring.jackson}
+	 * @param configured whether the application has set a property below {@code spring.jackson}
 	 */
 	public JsonPayloadFormat(JsonMapper mapper, @Nullable CborPayloadFormat cbor, Predicate<String> configured) {
 		super(mapper, configured);

@@ -59,9 +59,8 @@ final class MemberNames {
 		bean.collectAllPropertyNamesTo(unwrapped);
 		unwrapped.forEach((name) -> add(name, List.of()));
 		JsonIgnoreProperties.Value ignored = config.getDefaultPropertyIgnorals(this.type, description.getClassInfo());
-		Stream
-			.concat(description.getIgnoredPropertyNames().stream(),
-					(ignored != null) ? ignored.findIgnoredForDeserialization().stream() : Stream.empty())
+		Stream.concat(description.getIgnoredPropertyNames().stream(),
+				(ignored != null) ? ignored.findIgnoredForDeserialization().stream() : Stream.empty())
 			.forEach((name) -> this.exact.putIfAbsent(name, IGNORED));
 	}
 

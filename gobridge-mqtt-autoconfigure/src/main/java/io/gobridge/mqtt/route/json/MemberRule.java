@@ -60,9 +60,8 @@ final class MemberRule extends DelegatingDeserializer {
 		if (names.foreignTree != null && !token.isScalarValue()) {
 			throw new RefusedValueException(names.foreignTree);
 		}
-		MemberParser members = (!names.takesAny
-				&& (token == JsonToken.START_OBJECT || token == JsonToken.PROPERTY_NAME))
-						? new MemberParser(parser, context, names) : null;
+		MemberParser members = (!names.takesAny && (token == JsonToken.START_OBJECT || token == JsonToken.PROPERTY_NAME))
+				? new MemberParser(parser, context, names) : null;
 		JsonParser source = (members != null) ? members : parser;
 		Object value = (merged != null) ? super.deserialize(source, context, merged)
 				: this._delegatee.deserialize(source, context);

@@ -34,13 +34,13 @@ import org.springframework.util.ClassUtils;
 final class NumberRule extends DelegatingDeserializer {
 
 	private static final Map<Class<?>, Kind> KINDS = Map.ofEntries(Map.entry(Integer.class, Kind.INT),
-			Map.entry(Long.class, Kind.LONG), Map.entry(Short.class, Kind.WHOLE),
-			Map.entry(BigInteger.class, Kind.WHOLE), Map.entry(AtomicInteger.class, Kind.WHOLE),
-			Map.entry(AtomicLong.class, Kind.WHOLE), Map.entry(OptionalInt.class, Kind.WHOLE),
-			Map.entry(OptionalLong.class, Kind.WHOLE), Map.entry(Byte.class, Kind.BYTE),
-			Map.entry(byte[].class, Kind.OCTETS), Map.entry(ByteBuffer.class, Kind.OCTETS),
-			Map.entry(Double.class, Kind.DOUBLE), Map.entry(Float.class, Kind.FLOAT),
-			Map.entry(Boolean.class, Kind.BOOLEAN), Map.entry(AtomicBoolean.class, Kind.BOOLEAN));
+			Map.entry(Long.class, Kind.LONG), Map.entry(Short.class, Kind.WHOLE), Map.entry(BigInteger.class, Kind.WHOLE),
+			Map.entry(AtomicInteger.class, Kind.WHOLE), Map.entry(AtomicLong.class, Kind.WHOLE),
+			Map.entry(OptionalInt.class, Kind.WHOLE), Map.entry(OptionalLong.class, Kind.WHOLE),
+			Map.entry(Byte.class, Kind.BYTE), Map.entry(byte[].class, Kind.OCTETS),
+			Map.entry(ByteBuffer.class, Kind.OCTETS), Map.entry(Double.class, Kind.DOUBLE),
+			Map.entry(Float.class, Kind.FLOAT), Map.entry(Boolean.class, Kind.BOOLEAN),
+			Map.entry(AtomicBoolean.class, Kind.BOOLEAN));
 
 	private final Kind kind;
 
@@ -98,8 +98,7 @@ final class NumberRule extends DelegatingDeserializer {
 			return parser.getDoubleValue();
 		}
 		try {
-			return this._delegatee.deserialize((token == JsonToken.START_ARRAY) ? new Elements(parser) : parser,
-					context);
+			return this._delegatee.deserialize((token == JsonToken.START_ARRAY) ? new Elements(parser) : parser, context);
 		}
 		catch (InvalidFormatException | StreamReadException ex) {
 			if (this.kind == Kind.OCTETS && token == JsonToken.VALUE_STRING
@@ -117,9 +116,8 @@ final class NumberRule extends DelegatingDeserializer {
 		}
 		switch (this.kind) {
 			case DOUBLE, FLOAT -> checkDecimal(parser, token);
-			case BOOLEAN -> refuseIf(
-					token == JsonToken.VALUE_NUMBER_INT && !"0".equals(parser.getString())
-							&& !"1".equals(parser.getString()),
+			case BOOLEAN -> refuseIf(token == JsonToken.VALUE_NUMBER_INT && !"0".equals(parser.getString())
+					&& !"1".equals(parser.getString()),
 					"a number other than 0 and 1 is neither true nor false. Declare an int");
 			default -> checkWhole(parser, token);
 		}
@@ -130,8 +128,7 @@ final class NumberRule extends DelegatingDeserializer {
 			String text = parser.getString().strip();
 			TextRules.checkNumber(text);
 			if (TimeRules.isNumber(text)) {
-				TextRules.checkRange((this.kind == Kind.FLOAT) ? Float.parseFloat(text) : Double.parseDouble(text),
-						text);
+				TextRules.checkRange((this.kind == Kind.FLOAT) ? Float.parseFloat(text) : Double.parseDouble(text), text);
 			}
 		}
 		else if (Double.isInfinite((this.kind == Kind.FLOAT) ? parser.getFloatValue() : parser.getDoubleValue())) {
@@ -165,10 +162,7 @@ final class NumberRule extends DelegatingDeserializer {
 
 	}
 
-	/**
-	 * Checks the elements of a primitive array, which Jackson reads without
-	 * deserializers.
-	 */
+	/** Checks the elements of a primitive array, which Jackson reads without deserializers. */
 	private final class Elements extends JsonParserDelegate {
 
 		Elements(JsonParser parser) {

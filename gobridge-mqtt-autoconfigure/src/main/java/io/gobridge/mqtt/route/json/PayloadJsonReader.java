@@ -43,10 +43,8 @@ final class PayloadJsonReader {
 			return value;
 		}
 		if (found.unmatched != null && !this.logged.get() && this.logged.compareAndSet(false, true)) {
-			logger.warn(
-					"{} got an object of which no member matches a property: there are {}. It is handled as a "
-							+ "partial update, and this is logged once",
-					LogText.escaped(this.owner), found.unmatched.describe());
+			logger.warn("{} got an object of which no member matches a property: there are {}. It is handled as a "
+					+ "partial update, and this is logged once", LogText.escaped(this.owner), found.unmatched.describe());
 		}
 		return (found.value == null || !(found.retimed || found.renamed)) ? found.value
 				: new Reinterpreted(found.value, () -> found.retimed ? read(payload, Purpose.KEY) : found.value,
@@ -69,9 +67,7 @@ final class PayloadJsonReader {
 		return (value instanceof RuleContext.Findings found) ? found.value : value;
 	}
 
-	/**
-	 * The readings of a {@link Reinterpreted} payload, as an attribute of their reader.
-	 */
+	/** The readings of a {@link Reinterpreted} payload, as an attribute of their reader. */
 	enum Purpose {
 
 		KEY, ALIAS

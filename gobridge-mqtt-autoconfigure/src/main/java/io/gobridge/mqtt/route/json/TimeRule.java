@@ -97,9 +97,7 @@ final class TimeRule extends DelegatingDeserializer {
 		return context.getConfig().hasExplicitTimeZone() ? context.getTimeZone().toZoneId() : null;
 	}
 
-	/**
-	 * The space is only replaced after a refusal, since a module may have set a pattern.
-	 */
+	/** The space is only replaced after a refusal, since a module may have set a pattern. */
 	private Object usual(JsonParser parser, DeserializationContext context, String text) {
 		try {
 			return super.deserialize(parser, context);

@@ -86,10 +86,8 @@ final class ValueRules extends ValueDeserializerModifier {
 		Class<?> type = description.getBeanClass();
 		if (deserializer instanceof BeanDeserializerBase) {
 			IgnoredAnnotations.checkDeserializers(config, description.get());
-			// Jackson passes an inner class its outer object only if it sees its own
-			// deserializer.
-			return ClassUtils.isInnerClass(type) ? deserializer
-					: new MemberRule(deserializer, description.get(), config);
+			// Jackson passes an inner class its outer object only if it sees its own deserializer.
+			return ClassUtils.isInnerClass(type) ? deserializer : new MemberRule(deserializer, description.get(), config);
 		}
 		if (!isJacksons(deserializer)) {
 			return deserializer;
@@ -136,8 +134,7 @@ final class ValueRules extends ValueDeserializerModifier {
 
 	@Override
 	public KeyDeserializer modifyKeyDeserializer(DeserializationConfig config, JavaType type, KeyDeserializer keys) {
-		// Jackson would misread keys of these types, whereas it only refuses too many of
-		// the others.
+		// Jackson would misread keys of these types, whereas it only refuses too many of the others.
 		boolean misread = Stream.of(Date.class, Calendar.class, Byte.class, Float.class, Double.class)
 			.anyMatch(type::isTypeOrSubTypeOf);
 		if (!isJacksons(keys) || !(misread || type.isEnumType() || type.isTypeOrSubTypeOf(Temporal.class)
@@ -184,8 +181,7 @@ final class ValueRules extends ValueDeserializerModifier {
 
 		@Override
 		public Object deserialize(JsonParser parser, DeserializationContext context) {
-			// The elements have no member of the enclosing object, so they bypass its
-			// parser.
+			// The elements have no member of the enclosing object, so they bypass its parser.
 			if (!parser.hasToken(JsonToken.START_OBJECT)) {
 				return this._delegatee.deserialize(MemberParser.unwrap(parser), context);
 			}

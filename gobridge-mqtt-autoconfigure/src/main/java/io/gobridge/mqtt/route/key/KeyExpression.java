@@ -215,8 +215,7 @@ public final class KeyExpression {
 			byte[] route = bytes(id);
 			int series = (id + '\0' + delivery.topic()).hashCode();
 			for (int i = 0; i < forms.size(); i++) {
-				digests.add(
-						new MessageKeys.Alias(MessageKeys.Key.digest(route, topic, forms.get(i)), series, text, i > 0));
+				digests.add(new MessageKeys.Alias(MessageKeys.Key.digest(route, topic, forms.get(i)), series, text, i > 0));
 			}
 		}
 		return new MessageKeys.Key(digests.get(0).value(), MessageKeys.Key.digest(delivery.payload()),

@@ -77,16 +77,16 @@ final class ApplicationConverters {
 		}
 		catch (Exception ex) {
 			String thrown = ClassNames.ofInstance(ex) + " of " + ClassNames.ofInstance(converter);
-			throw (this.format != null && ex.getCause() instanceof Exception inner) ? this.target
-				.failure(thrown + ": " + this.format.describe(inner), ex, this.format.isValueFree(inner))
+			throw (this.format != null && ex.getCause() instanceof Exception inner)
+					? this.target.failure(thrown + ": " + this.format.describe(inner), ex, this.format.isValueFree(inner))
 					: this.target.failure(thrown, ex);
 		}
 	}
 
 	private void check(MessageConverter converter, Object value) {
 		if (!ClassUtils.isAssignableValue(this.target.raw(), value)) {
-			throw this.target
-				.failure(ClassNames.ofInstance(converter) + " returned a " + value.getClass().getTypeName(), null);
+			throw this.target.failure(ClassNames.ofInstance(converter) + " returned a " + value.getClass().getTypeName(),
+					null);
 		}
 		String misfit = this.typeArguments.obtain().findMisfit(value);
 		if (misfit != null) {

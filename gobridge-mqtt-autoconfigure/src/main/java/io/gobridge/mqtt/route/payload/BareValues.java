@@ -58,6 +58,8 @@ final class BareValues {
 	private static final Pattern NUMBER = Pattern
 		.compile("[+-]?(\\d++\\.?\\d*+|\\.\\d++)([eE][+-]?\\d++)?|-?0[xX]\\p{XDigit}++");
 
+	
+
 	private static final Pattern QUOTABLE = Pattern.compile("[^\"\\\\\\p{Cntrl}]*+");
 
 	/**
@@ -156,9 +158,8 @@ final class BareValues {
 			return value;
 		}
 		if (number || json == null || !QUOTABLE.matcher(text).matches()) {
-			throw this.payload
-				.failure(number ? "the number is out of range, or has a fraction that the type cannot hold"
-						: "the text is not a value of this type", null);
+			throw this.payload.failure(number ? "the number is out of range, or has a fraction that the type cannot hold"
+					: "the text is not a value of this type", null);
 		}
 		return json.apply('"' + text + '"');
 	}

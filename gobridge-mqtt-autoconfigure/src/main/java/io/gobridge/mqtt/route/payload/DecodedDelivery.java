@@ -21,4 +21,5 @@ record DecodedDelivery(MqttDelivery original, byte[] payload, @Nullable String c
 		return contentType != null && !contentType.isBlank();
 	}
 
+
 }

@@ -74,9 +74,8 @@ public final class PayloadConversion {
 	 */
 	public @Nullable String checkContentType() {
 		String contentType = this.route.contentType();
-		boolean readable = !this.route.assumed() || !this.converters.isEmpty()
-				|| ContentTypes.isJsonOrVague(contentType) || binaryFormat(contentType) != null
-				|| (!ContentTypes.isCbor(contentType) && this.bare.hasOwnConverter());
+		boolean readable = !this.route.assumed() || !this.converters.isEmpty() || ContentTypes.isJsonOrVague(contentType)
+				|| binaryFormat(contentType) != null || (!ContentTypes.isCbor(contentType) && this.bare.hasOwnConverter());
 		return readable ? null : this.route.remedies().noConverter(contentType, false);
 	}
 

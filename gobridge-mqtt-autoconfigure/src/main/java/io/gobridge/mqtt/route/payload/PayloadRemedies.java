@@ -30,7 +30,8 @@ public record PayloadRemedies(@Nullable String route) {
 		}
 		String encoding = ContentTypes.encodingOf(contentType);
 		if (encoding != null) {
-			return compressed(encoding) + (labelled ? "" : ", and let " + key("content-type") + " name what is inside");
+			return compressed(encoding)
+					+ (labelled ? "" : ", and let " + key("content-type") + " name what is inside");
 		}
 		return "Add a MessageConverter bean for it, or take byte[] or String"
 				+ ((labelled || contentType == null) ? "" : ", or correct " + key("content-type"));
@@ -59,8 +60,7 @@ public record PayloadRemedies(@Nullable String route) {
 		String label = (this.route != null && !labelled) ? "set " + key("content-type")
 				: "have the publisher set the content type";
 		return "For another charset or CBOR, " + label + ", as in 'text/plain;charset=ISO-8859-1' or 'application/cbor'"
-				+ ((this.route != null)
-						? "; if it is compressed, set " + key("content-encoding") + " to gzip or deflate" : "")
+				+ ((this.route != null) ? "; if it is compressed, set " + key("content-encoding") + " to gzip or deflate" : "")
 				+ ". Otherwise take byte[]" + (converted ? " or add a MessageConverter" : "");
 	}
 

@@ -150,8 +150,7 @@ public final class RouteConversionService implements ConversionService {
 				.toList(), target);
 		}
 		Object first = (value instanceof List<?> list && !list.isEmpty()) ? list.get(0) : value;
-		return (first instanceof String text)
-				? byRules(text, target, hasOwnNotation(target), (clean) -> convertWithService(clean, STRING, target))
+		return (first instanceof String text) ? byRules(text, target, hasOwnNotation(target), (clean) -> convertWithService(clean, STRING, target))
 				: convertWithService(value, source, target);
 	}
 
@@ -167,8 +166,7 @@ public final class RouteConversionService implements ConversionService {
 			}
 		}
 		catch (ConversionException ex) {
-			// The text is not in the application's notation, and may be in a standard
-			// one.
+			// The text is not in the application's notation, and may be in a standard one.
 		}
 		try {
 			return TextRules.read(target.getObjectType(), text, this.zone, usual);
@@ -178,9 +176,7 @@ public final class RouteConversionService implements ConversionService {
 		}
 	}
 
-	/**
-	 * Whether the application's service reads a type in another way than Spring's own.
-	 */
+	/** Whether the application's service reads a type in another way than Spring's own. */
 	private boolean hasOwnNotation(TypeDescriptor target) {
 		return this.ownNotations.computeIfAbsent(target.getObjectType(), (type) -> {
 			Object chosen = ConverterLookup.find(this.application, STRING, target);

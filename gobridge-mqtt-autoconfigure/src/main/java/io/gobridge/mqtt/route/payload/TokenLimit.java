@@ -40,8 +40,8 @@ public final class TokenLimit {
 	}
 
 	/**
-	 * Checks the token count of a payload in UTF-8 JSON. Its punctuation bounds the
-	 * count, and spares most large payloads the parsing.
+	 * Checks the token count of a payload in UTF-8 JSON. Its punctuation bounds the count,
+	 * and spares most large payloads the parsing.
 	 */
 	public static void checkJson(byte[] payload, Supplier<JsonParser> parsers) {
 		if (payload.length <= LEAST / 2) {

@@ -14,6 +14,8 @@ public final class UnreadablePayloadException extends RuntimeException {
 
 	private final boolean valueFree;
 
+	
+
 	UnreadablePayloadException(String message) {
 		this(message, null);
 	}
