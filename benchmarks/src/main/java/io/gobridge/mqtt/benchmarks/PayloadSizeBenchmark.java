@@ -67,7 +67,7 @@ public class PayloadSizeBenchmark {
 		ConversionService defaults = ApplicationConversionService.getSharedInstance();
 		HandlerMethodSettings settings = new HandlerMethodSettings(
 				new RouteConversionService(defaults, defaults, GenericConversionService::new,
-						GenericConversionService::new, (converter) -> null),
+						GenericConversionService::new, null),
 				List.of(), new JsonPayloadFormat(this.mapper), List.of(), null, null);
 		DefaultMqttRouteRegistry registry = new DefaultMqttRouteRegistry(List.of("main"), "main", () -> settings);
 		registry.register(MqttRouteDefinition.builder("readings")
