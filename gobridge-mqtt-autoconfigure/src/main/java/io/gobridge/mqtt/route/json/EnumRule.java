@@ -63,25 +63,26 @@ final class EnumRule extends EnumDeserializer {
 
 	@Override
 	protected Object _fromString(JsonParser parser, DeserializationContext context, String text) {
+		Object exact = names(context).find(text);
+		return (exact != null) ? exact : inexact(parser, context, text);
+	}
+
+	private Object inexact(JsonParser parser, DeserializationContext context, String text) {
 		CompactStringObjectMap names = names(context);
 		String name = text.trim();
-		Object exact = names.find(text);
-		if (exact != null || names.find(name) != null) {
-			return (exact != null) ? exact : names.find(name);
-		}
 		List<Object> similar = names.keys()
 			.stream()
 			.filter(name::equalsIgnoreCase)
 			.map(names::find)
 			.distinct()
 			.toList();
-		if (this.anyCase && !this._caseInsensitive && !similar.isEmpty()) {
+		if (this.anyCase && !this._caseInsensitive && names.find(name) == null && !similar.isEmpty()) {
 			if (similar.size() > 1) {
 				throw TextRules.ambiguousConstant(handledType());
 			}
 			return similar.get(0);
 		}
-		if (!this._isFromIntValue && POSITION.matcher(name).matches()) {
+		if (!this._isFromIntValue && names.find(name) == null && POSITION.matcher(name).matches()) {
 			refusePosition(Integer.parseInt(name));
 		}
 		return super._fromString(parser, context, text);

@@ -53,7 +53,7 @@ final class NumberRule extends DelegatingDeserializer {
 	private NumberRule(ValueDeserializer<?> deserializer, Kind kind, boolean fractions) {
 		super(deserializer);
 		this.kind = kind;
-		this.direct = handledType().isArray() ? null : kind;
+		this.direct = ClassUtils.isPrimitiveOrWrapper(handledType()) ? kind : null;
 		this.fractions = fractions;
 	}
 
@@ -95,10 +95,18 @@ final class NumberRule extends DelegatingDeserializer {
 		if (token == JsonToken.VALUE_NUMBER_INT && this.direct == Kind.LONG) {
 			return parser.getLongValue();
 		}
-		check(parser);
-		if (token == JsonToken.VALUE_NUMBER_FLOAT && this.direct == Kind.DOUBLE) {
+		if (token == JsonToken.VALUE_NUMBER_FLOAT && this.direct == Kind.DOUBLE
+				&& Double.isFinite(parser.getDoubleValue())) {
 			return parser.getDoubleValue();
 		}
+		if (token.isBoolean() && this.direct == Kind.BOOLEAN) {
+			return token == JsonToken.VALUE_TRUE;
+		}
+		return read(parser, context, token);
+	}
+
+	private Object read(JsonParser parser, DeserializationContext context, JsonToken token) {
+		check(parser);
 		try {
 			return this._delegatee.deserialize((token == JsonToken.START_ARRAY) ? new Elements(parser) : parser,
 					context);

@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.route.json;
 
+import java.math.BigDecimal;
 import java.text.DateFormat;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -52,6 +53,26 @@ final class TimeRule extends DelegatingDeserializer {
 
 	@Override
 	public @Nullable Object deserialize(JsonParser parser, DeserializationContext context) {
+		if (this._valueClass == Instant.class && parser.isExpectedNumberIntToken() && readsUnits(context)) {
+			// The most common time needs no text, and Jackson agrees on seconds.
+			long number = parser.getLongValue();
+			if (number >= 1_000_000_000L && number < 10_000_000_000L) {
+				return Instant.ofEpochSecond(number);
+			}
+			if (context.getAttribute(PayloadJsonReader.Purpose.class) == null) {
+				RuleContext.findings(context).retimed = true;
+				return TimeRules.read(Instant.class, BigDecimal.valueOf(number), null,
+						() -> usual(parser, context, ""));
+			}
+		}
+		return read(MemberParser.unwrap(parser), context);
+	}
+
+	private boolean readsUnits(DeserializationContext context) {
+		return !this.unitIsSet && context.isEnabled(DateTimeFeature.READ_DATE_TIMESTAMPS_AS_NANOSECONDS);
+	}
+
+	private @Nullable Object read(JsonParser parser, DeserializationContext context) {
 		boolean string = parser.hasToken(JsonToken.VALUE_STRING);
 		if (!string && !parser.currentToken().isNumeric()) {
 			return super.deserialize(parser, context);
@@ -70,8 +91,7 @@ final class TimeRule extends DelegatingDeserializer {
 				}
 			}
 		}
-		if (type == OffsetTime.class || (string && hasPattern(context, number)) || (number
-				&& (this.unitIsSet || !context.isEnabled(DateTimeFeature.READ_DATE_TIMESTAMPS_AS_NANOSECONDS)))) {
+		if (type == OffsetTime.class || (string && hasPattern(context, number)) || (number && !readsUnits(context))) {
 			return usual(parser, context, text);
 		}
 		return TimeRules.read(type, text, zone(context), () -> usual(parser, context, text));

@@ -82,15 +82,23 @@ public final class TimeRules {
 			return SECONDS.matcher(text).matches() ? Duration.parse("PT" + text) : usual.get();
 		}
 		if (isNumber(text)) {
-			Instant point = POINTS.contains(type) ? ofEpoch(new BigDecimal(text)) : null;
-			return (point != null) ? as(type, point.atZone((zone != null) ? zone : ZoneOffset.UTC))
-					: checkYear(usual.get());
+			return read(type, new BigDecimal(text), zone, usual);
 		}
 		if (LOCALS.contains(type)) {
 			return (isIsoDate(text) && hasOffset(text)) ? local(type, text, zone, usual) : usual.get();
 		}
 		return (Temporal.class.isAssignableFrom(type) || text.isEmpty() || hasOffset(text)) ? usual.get()
 				: withoutOffset(type, withT(text), zone);
+	}
+
+	/** Reads a time from a number, by the same rules as from its text. */
+	public static @Nullable Object read(Class<?> type, BigDecimal number, @Nullable ZoneId zone,
+			Supplier<@Nullable Object> usual) {
+		Instant point = (type == Instant.class || POINTS.contains(type)) ? ofEpoch(number) : null;
+		if (point == null) {
+			return checkYear(usual.get());
+		}
+		return (type == Instant.class) ? point : as(type, point.atZone((zone != null) ? zone : ZoneOffset.UTC));
 	}
 
 	/** Replaces the space that RFC 3339 allows in place of the T, and that SQL writes. */
@@ -116,9 +124,6 @@ public final class TimeRules {
 	}
 
 	private static Object as(Class<?> type, ZonedDateTime time) {
-		if (type == Instant.class) {
-			return time.toInstant();
-		}
 		if (Temporal.class.isAssignableFrom(type)) {
 			return (type == OffsetDateTime.class) ? time.toOffsetDateTime() : time;
 		}
