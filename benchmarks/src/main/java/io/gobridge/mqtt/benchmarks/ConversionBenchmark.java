@@ -65,7 +65,7 @@ public class ConversionBenchmark {
 		ConversionService defaults = ApplicationConversionService.getSharedInstance();
 		HandlerMethodSettings settings = new HandlerMethodSettings(
 				new RouteConversionService(defaults, defaults, GenericConversionService::new,
-						GenericConversionService::new, (converter) -> null),
+						GenericConversionService::new, null),
 				List.of(), new JsonPayloadFormat(JsonMapper.builder().build()), List.of(), null, null);
 		DefaultMqttRouteRegistry registry = new DefaultMqttRouteRegistry(List.of("main"), "main", () -> settings);
 		MqttRouteDefinitionBuilder route = MqttRouteDefinition.builder("readings").topic("meters/{meter}");

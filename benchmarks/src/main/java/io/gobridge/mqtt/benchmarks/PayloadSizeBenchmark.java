@@ -14,7 +14,6 @@ import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteHandler;
 import io.gobridge.mqtt.route.json.JsonPayloadFormat;
 import io.gobridge.mqtt.route.method.Settled;
-import io.gobridge.mqtt.route.payload.RouteConversionService;
 import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -31,8 +30,6 @@ import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.boot.convert.ApplicationConversionService;
-import org.springframework.core.convert.ConversionService;
-import org.springframework.core.convert.support.GenericConversionService;
 
 /**
  * Compares a route's conversion with plain Jackson, for payloads of several sizes. A
@@ -64,10 +61,7 @@ public class PayloadSizeBenchmark {
 
 	@Setup
 	public void register() {
-		ConversionService defaults = ApplicationConversionService.getSharedInstance();
-		HandlerMethodSettings settings = new HandlerMethodSettings(
-				new RouteConversionService(defaults, defaults, GenericConversionService::new,
-						GenericConversionService::new, (converter) -> null),
+		HandlerMethodSettings settings = new HandlerMethodSettings(ApplicationConversionService.getSharedInstance(),
 				List.of(), new JsonPayloadFormat(this.mapper), List.of(), null, null);
 		DefaultMqttRouteRegistry registry = new DefaultMqttRouteRegistry(List.of("main"), "main", () -> settings);
 		registry.register(MqttRouteDefinition.builder("readings")
