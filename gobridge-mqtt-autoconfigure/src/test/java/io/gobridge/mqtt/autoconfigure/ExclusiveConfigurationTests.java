@@ -11,6 +11,8 @@ import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.DatabaseKind;
+import io.gobridge.mqtt.store.MariaDb;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -28,6 +30,7 @@ import org.springframework.context.ApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 /**
  * Exclusive sessions of applications: what they need, and what they say without it.
@@ -47,6 +50,12 @@ class ExclusiveConfigurationTests {
 
 	private final ApplicationContextRunner exclusive = this.persistent
 		.withPropertyValues("gobridge.mqtt.session.mode=exclusive");
+
+	/** Within a context, the skip of H2 would be a failed start. */
+	@BeforeEach
+	void skipOnMySql() {
+		assumeFalse(MariaDb.isMySql(), "The run on MySQL leaves out the other databases");
+	}
 
 	private static void assertRefused(ApplicationContextRunner runner, String... texts) {
 		runner.run((context) -> {
