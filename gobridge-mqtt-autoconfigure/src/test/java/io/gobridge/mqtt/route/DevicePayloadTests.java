@@ -201,8 +201,8 @@ class DevicePayloadTests {
 				arguments(Power.class, of("secret"), "none of [ON, OFF]"),
 				arguments(boolean.class, of("secret"), "not a valid boolean"),
 				arguments(int.class, of("1 2"), "not one number"), arguments(double.class, of("21,5"), "decimal point"),
-				arguments(double.class, of("70F"), "unit"), arguments(byte.class, of("+300"), "out of range"),
-				arguments(int.class, of("null"), "empty payload"),
+				arguments(double.class, of("70F"), "unit"), arguments(byte.class, of("+300"), "does not fit a byte"),
+				arguments(short.class, of("+70000"), "out of range"), arguments(int.class, of("null"), "empty payload"),
 				// The next three must fail, although Spring's conversion service would
 				// accept any text for their types.
 				arguments(Command.class, of("secret"), "not valid JSON"),

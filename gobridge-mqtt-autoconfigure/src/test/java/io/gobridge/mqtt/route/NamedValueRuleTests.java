@@ -87,6 +87,12 @@ class NamedValueRuleTests {
 	}
 
 	@Test
+	void aTimestampReadsATimeWithItsOffset() throws Exception {
+		call(application, "timestamp", "2026-03-01T05:00:00-05:00");
+		assertThat(this.handled).containsOnly(Timestamp.from(TIME));
+	}
+
+	@Test
 	void theRulesHoldInAListABatchAndALambda() throws Exception {
 		TestDelivery delivery = TestDelivery.of("dev/1772359200/state", "1")
 			.with("times", "1772359200000")

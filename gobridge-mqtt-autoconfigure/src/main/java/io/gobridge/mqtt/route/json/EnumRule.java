@@ -5,7 +5,6 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
-import io.gobridge.mqtt.route.payload.RefusedValueException;
 import io.gobridge.mqtt.route.payload.TextRules;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
@@ -103,8 +102,7 @@ final class EnumRule extends EnumDeserializer {
 
 	private void refusePosition(int index) {
 		if (!this.positions && index >= 0 && index < this._enumsByIndex.length) {
-			throw new RefusedValueException("a number could stand for any constant of " + handledType().getSimpleName()
-					+ ". Declare their codes with @JsonValue, or ask for positions with @JsonFormat(shape = NUMBER)");
+			throw TextRules.ambiguousPosition(handledType());
 		}
 	}
 

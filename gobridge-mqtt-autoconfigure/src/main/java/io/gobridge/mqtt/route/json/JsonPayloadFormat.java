@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.function.Predicate;
 
 import io.gobridge.mqtt.route.BuiltInPayloadFormat;
+import io.gobridge.mqtt.route.payload.RefusedValueException;
 import io.gobridge.mqtt.route.payload.TokenLimit;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.exc.StreamReadException;
@@ -68,6 +69,10 @@ public final class JsonPayloadFormat extends JacksonPayloadFormat {
 
 	@Override
 	@Nullable Object read(PayloadJsonReader reader, byte[] payload) {
+		// No JSON in UTF-8 begins like this, and Jackson would choose UTF-16 or UTF-32.
+		if (payload.length > 1 && (payload[0] == 0 || payload[1] == 0 || (payload[0] & 0xFE) == 0xFE)) {
+			throw new RefusedValueException("it is not JSON in UTF-8. Name its charset in the content type");
+		}
 		try {
 			return readBounded(reader, payload);
 		}

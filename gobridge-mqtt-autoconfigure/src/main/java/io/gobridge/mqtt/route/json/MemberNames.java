@@ -22,11 +22,13 @@ import tools.jackson.databind.PropertyName;
 import tools.jackson.databind.deser.SettableBeanProperty;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 
-/** The member names that fill the properties of a class. Immutable. */
+/** The member names that fill the properties of a class. Thread-safe. */
 final class MemberNames {
 
 	/** The index of a name that the class ignores on purpose. */
 	static final int IGNORED = -1;
+
+	static final int UNKNOWN = -2;
 
 	/** The name of each property, by its index. */
 	final List<String> properties = new ArrayList<>();
@@ -40,6 +42,12 @@ final class MemberNames {
 	private final Class<?> type;
 
 	private final Map<String, Integer> exact;
+
+	/**
+	 * The last member at each position. Devices repeat their order, and Jackson reuses
+	 * its strings, so this spares most lookups. Races do no harm.
+	 */
+	private final @Nullable Member[] recent = new @Nullable Member[32];
 
 	private final Map<String, Set<Integer>> similar = new HashMap<>();
 
@@ -77,9 +85,19 @@ final class MemberNames {
 		}
 	}
 
-	/** The index of the property that has exactly this name or alias, if any. */
-	@Nullable Integer exact(String member) {
-		return this.exact.get(member);
+	/**
+	 * The index of the property that has exactly this name or alias, {@link #IGNORED} or
+	 * {@link #UNKNOWN}.
+	 * @param position the position of the member in its object
+	 */
+	int exact(String member, int position) {
+		int slot = position & (this.recent.length - 1);
+		Member recent = this.recent[slot];
+		if (recent == null || recent.name != member) {
+			recent = new Member(member, this.exact.getOrDefault(member, UNKNOWN));
+			this.recent[slot] = (recent.index != UNKNOWN) ? recent : null;
+		}
+		return recent.index;
 	}
 
 	/**
@@ -115,6 +133,9 @@ final class MemberNames {
 	String describe() {
 		return (this.properties.isEmpty() ? "no setters" : LogText.some(this.properties)) + " in "
 				+ this.type.getSimpleName();
+	}
+
+	private record Member(String name, int index) {
 	}
 
 }

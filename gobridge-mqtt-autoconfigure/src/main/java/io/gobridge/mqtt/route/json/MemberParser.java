@@ -36,6 +36,8 @@ final class MemberParser extends JsonParserDelegate {
 	/** The parser's context for the object, or {@code null} once it is buffered. */
 	private @Nullable TokenStreamContext object;
 
+	private int position;
+
 	private boolean matched;
 
 	private boolean unused;
@@ -106,8 +108,8 @@ final class MemberParser extends JsonParserDelegate {
 
 	/** Whether a member may fill a property of another name. Records any other member. */
 	private boolean isInexact(String member) {
-		Integer property = this.names.exact(member);
-		if (property == null) {
+		int property = this.names.exact(member, this.position++);
+		if (property == MemberNames.UNKNOWN) {
 			if (!this.names.similar(member).isEmpty()
 					&& this.context.getAttribute(PayloadJsonReader.Purpose.class) != PayloadJsonReader.Purpose.ALIAS) {
 				return true;

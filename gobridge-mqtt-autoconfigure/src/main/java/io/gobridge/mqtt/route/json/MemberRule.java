@@ -12,8 +12,6 @@ import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.util.NameTransformer;
 
-import org.springframework.util.function.SingletonSupplier;
-
 /** Reads an object through a {@link MemberParser}, which matches inexact member names. */
 final class MemberRule extends DelegatingDeserializer {
 
@@ -21,14 +19,15 @@ final class MemberRule extends DelegatingDeserializer {
 
 	private final DeserializationConfig config;
 
-	/** Created on first use, since Jackson resolves the properties late. */
-	private final SingletonSupplier<MemberNames> names;
+	/**
+	 * Created on first use, since Jackson resolves the properties late. Races do no harm.
+	 */
+	private @Nullable MemberNames names;
 
 	MemberRule(ValueDeserializer<?> bean, BeanDescription description, DeserializationConfig config) {
 		super(bean);
 		this.description = description;
 		this.config = config;
-		this.names = SingletonSupplier.of(() -> new MemberNames((BeanDeserializerBase) bean, description, config));
 	}
 
 	@Override
@@ -55,7 +54,11 @@ final class MemberRule extends DelegatingDeserializer {
 	}
 
 	private Object read(JsonParser parser, DeserializationContext context, @Nullable Object merged) {
-		MemberNames names = this.names.obtain();
+		MemberNames names = this.names;
+		if (names == null) {
+			names = new MemberNames((BeanDeserializerBase) this._delegatee, this.description, this.config);
+			this.names = names;
+		}
 		JsonToken token = parser.currentToken();
 		if (names.foreignTree != null && !token.isScalarValue()) {
 			throw new RefusedValueException(names.foreignTree);

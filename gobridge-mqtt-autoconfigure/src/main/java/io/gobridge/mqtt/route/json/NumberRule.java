@@ -4,6 +4,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -38,10 +39,10 @@ final class NumberRule extends DelegatingDeserializer {
 			Map.entry(BigInteger.class, Kind.WHOLE), Map.entry(AtomicInteger.class, Kind.WHOLE),
 			Map.entry(AtomicLong.class, Kind.WHOLE), Map.entry(OptionalInt.class, Kind.WHOLE),
 			Map.entry(OptionalLong.class, Kind.WHOLE), Map.entry(BigDecimal.class, Kind.WHOLE),
-			Map.entry(Byte.class, Kind.BYTE), Map.entry(byte[].class, Kind.OCTETS),
-			Map.entry(ByteBuffer.class, Kind.OCTETS), Map.entry(Double.class, Kind.DOUBLE),
-			Map.entry(Float.class, Kind.FLOAT), Map.entry(Boolean.class, Kind.BOOLEAN),
-			Map.entry(AtomicBoolean.class, Kind.BOOLEAN));
+			Map.entry(OptionalDouble.class, Kind.DOUBLE), Map.entry(Byte.class, Kind.BYTE),
+			Map.entry(byte[].class, Kind.OCTETS), Map.entry(ByteBuffer.class, Kind.OCTETS),
+			Map.entry(Double.class, Kind.DOUBLE), Map.entry(Float.class, Kind.FLOAT),
+			Map.entry(Boolean.class, Kind.BOOLEAN), Map.entry(AtomicBoolean.class, Kind.BOOLEAN));
 
 	private final Kind kind;
 
@@ -127,10 +128,7 @@ final class NumberRule extends DelegatingDeserializer {
 		}
 		switch (this.kind) {
 			case DOUBLE, FLOAT -> checkDecimal(parser, token);
-			case BOOLEAN -> refuseIf(
-					token == JsonToken.VALUE_NUMBER_INT && !"0".equals(parser.getString())
-							&& !"1".equals(parser.getString()),
-					"a number other than 0 and 1 is neither true nor false. Declare an int");
+			case BOOLEAN -> TextRules.checkBoolean(parser.getString());
 			default -> checkWhole(parser, token);
 		}
 	}
@@ -151,21 +149,16 @@ final class NumberRule extends DelegatingDeserializer {
 
 	/** Works on the text, since asking for a double would change the parser's integer. */
 	private void checkWhole(JsonParser parser, JsonToken token) {
-		if (token == JsonToken.VALUE_NUMBER_FLOAT) {
-			refuseIf(parser.isNaN(), "it has NaN or an infinite number, which its type cannot hold. Declare a double");
-			refuseIf(!this.fractions && new BigDecimal(parser.getString()).stripTrailingZeros().scale() > 0,
-					"a number has a fraction, which its type cannot hold. Declare a double or BigDecimal");
+		if (token == JsonToken.VALUE_NUMBER_FLOAT && parser.isNaN()) {
+			throw new RefusedValueException(
+					"it has NaN or an infinite number, which its type cannot hold. Declare a double");
+		}
+		if (!this.fractions && (token == JsonToken.VALUE_NUMBER_FLOAT || (token == JsonToken.VALUE_STRING
+				&& this.kind != Kind.OCTETS && TimeRules.isNumber(parser.getString())))) {
+			TextRules.checkFraction(parser.getString());
 		}
 		if (this.kind == Kind.BYTE) {
-			String text = parser.getString().strip();
-			refuseIf(TimeRules.isNumber(text) && Double.parseDouble(text) >= 128,
-					"a number above 127 does not fit a byte. Declare an int");
-		}
-	}
-
-	private static void refuseIf(boolean condition, String message) {
-		if (condition) {
-			throw new RefusedValueException(message);
+			TextRules.checkByte(parser.getString().strip());
 		}
 	}
 

@@ -53,7 +53,8 @@ final class TimeRule extends DelegatingDeserializer {
 
 	@Override
 	public @Nullable Object deserialize(JsonParser parser, DeserializationContext context) {
-		if (this._valueClass == Instant.class && parser.isExpectedNumberIntToken() && readsUnits(context)) {
+		if (this._valueClass == Instant.class && parser.isExpectedNumberIntToken()
+				&& parser.getNumberType() != JsonParser.NumberType.BIG_INTEGER && readsUnits(context)) {
 			// The most common time needs no text, and Jackson agrees on seconds.
 			long number = parser.getLongValue();
 			if (number >= 1_000_000_000L && number < 10_000_000_000L) {

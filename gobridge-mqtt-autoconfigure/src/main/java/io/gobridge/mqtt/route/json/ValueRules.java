@@ -6,6 +6,7 @@ import java.time.temporal.Temporal;
 import java.util.Calendar;
 import java.util.Date;
 import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
@@ -35,6 +36,7 @@ import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.deser.jdk.EnumDeserializer;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
+import tools.jackson.databind.ext.jdk8.OptionalDoubleDeserializer;
 import tools.jackson.databind.ext.jdk8.OptionalIntDeserializer;
 import tools.jackson.databind.ext.jdk8.OptionalLongDeserializer;
 import tools.jackson.databind.module.SimpleDeserializers;
@@ -72,10 +74,12 @@ final class ValueRules extends ValueDeserializerModifier {
 		// modifiers still see Jackson's own deserializers.
 		// Jackson shows modifiers its deserializers of optional numbers only if they are
 		// registered.
-		builder.deserializerFactory(builder.deserializerFactory()
-			.withDeserializerModifier(new ValueRules(configured))
-			.withAdditionalDeserializers(new SimpleDeserializers(Map.of(OptionalInt.class,
-					new OptionalIntDeserializer(), OptionalLong.class, new OptionalLongDeserializer()))));
+		builder
+			.deserializerFactory(builder.deserializerFactory()
+				.withDeserializerModifier(new ValueRules(configured))
+				.withAdditionalDeserializers(new SimpleDeserializers(Map.of(OptionalInt.class,
+						new OptionalIntDeserializer(), OptionalLong.class, new OptionalLongDeserializer(),
+						OptionalDouble.class, new OptionalDoubleDeserializer()))));
 		if (builder.deserializationContexts().getClass() == DeserializationContexts.DefaultImpl.class) {
 			builder.deserializationContexts(new RuleContext.Factory(null, null, null));
 		}

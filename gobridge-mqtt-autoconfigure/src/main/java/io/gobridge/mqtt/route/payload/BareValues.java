@@ -143,7 +143,9 @@ final class BareValues {
 		}
 		boolean number = Number.class.isAssignableFrom(this.type);
 		if (number && !NUMBER.matcher(text).matches()) {
-			throw this.payload.failure("it is not one number with a decimal point and without a unit", null);
+			throw this.payload.failure(
+					"it is not one number with a decimal point and without a unit. Declare a String and convert it yourself",
+					null);
 		}
 		// Jackson reads times, so that a bare one has the same value as in an object.
 		boolean time = !this.type.isEnum()

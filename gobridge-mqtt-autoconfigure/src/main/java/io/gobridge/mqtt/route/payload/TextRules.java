@@ -1,17 +1,24 @@
 package io.gobridge.mqtt.route.payload;
 
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.Calendar;
+import java.util.Date;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.core.convert.ConversionException;
+
 /**
  * Corrects or refuses what Spring's converters would misread in a topic variable, a user
- * property or a bare payload.
+ * property or a bare payload. JSON shares the checks of numbers.
  */
 public final class TextRules {
 
@@ -20,13 +27,19 @@ public final class TextRules {
 	/** Java reads "70F" as 70, and Spring reads "21 5" as 215. */
 	private static final Pattern LOOSE_NUMBER = Pattern.compile("(?s)[-+.\\deE]++[fFdD]|\\S++\\s.*");
 
+	private static final Pattern INTEGER = Pattern.compile("-?\\d++");
+
 	private static final Pattern ZERO_FRACTION = Pattern.compile("\\.0++$");
+
+	private static final Set<Class<?>> WHOLE = Set.of(Byte.class, Short.class, Integer.class, Long.class,
+			BigInteger.class);
 
 	private TextRules() {
 	}
 
 	static boolean appliesTo(Class<?> type) {
-		return Number.class.isAssignableFrom(type) || type.isEnum() || TimeRules.appliesTo(type);
+		return Number.class.isAssignableFrom(type) || type == Boolean.class || type.isEnum()
+				|| TimeRules.appliesTo(type);
 	}
 
 	/**
@@ -38,24 +51,41 @@ public final class TextRules {
 	static @Nullable Object read(Class<?> type, String text, @Nullable ZoneId zone,
 			Function<String, @Nullable Object> usual) {
 		String clean = text.strip();
+		if (type == Boolean.class) {
+			checkBoolean(clean);
+			return usual.apply(text);
+		}
 		if (Number.class.isAssignableFrom(type)) {
 			checkNumber(clean);
-			boolean whole = type != Double.class && type != Float.class && type != BigDecimal.class
-					&& type != Number.class && clean.endsWith("0");
-			return checkRange(usual.apply(whole ? ZERO_FRACTION.matcher(clean).replaceFirst("") : text), clean);
+			if (!WHOLE.contains(type) || !TimeRules.isNumber(clean)) {
+				return checkRange(usual.apply(text), clean);
+			}
+			checkFraction(clean);
+			if (type == Byte.class) {
+				checkByte(clean);
+			}
+			return usual.apply(ZERO_FRACTION.matcher(clean).replaceFirst(""));
 		}
 		if (type.isEnum()) {
 			List<String> names = Stream.of(type.getEnumConstants()).map((each) -> ((Enum<?>) each).name()).toList();
 			if (!names.contains(clean) && names.stream().filter(clean::equalsIgnoreCase).count() > 1) {
 				throw ambiguousConstant(type);
 			}
-			return usual.apply(text);
+			try {
+				return usual.apply(text);
+			}
+			catch (ConversionException ex) {
+				throw TimeRules.isNumber(clean) ? ambiguousPosition(type) : ex;
+			}
 		}
 		if (DAY_OR_MONTH_FIRST.matcher(clean).lookingAt()) {
 			throw new RefusedValueException("either number of a date could be its month. Name the publisher's pattern "
 					+ "in @DateTimeFormat on the parameter, or in a Converter bean");
 		}
-		return TimeRules.read(type, clean, zone, () -> usual.apply(text));
+		// Spring reads no ISO 8601 into a Date or Calendar.
+		boolean legacy = Date.class.isAssignableFrom(type) || Calendar.class.isAssignableFrom(type);
+		return TimeRules.read(type, clean, zone, () -> (legacy && TimeRules.isIsoDate(clean))
+				? TimeRules.as(type, ZonedDateTime.parse(TimeRules.withT(clean))) : usual.apply(text));
 	}
 
 	/** Refuses text that is only read as a number by dropping characters. */
@@ -63,6 +93,34 @@ public final class TextRules {
 		if (LOOSE_NUMBER.matcher(text).matches()) {
 			throw new RefusedValueException("a number has a unit or a space. Declare a String and convert it yourself");
 		}
+	}
+
+	/** Refuses a decimal number that is not whole. */
+	public static void checkFraction(String number) {
+		if (new BigDecimal(number).stripTrailingZeros().scale() > 0) {
+			throw new RefusedValueException(
+					"a number has a fraction, which its type cannot hold. Declare a double or BigDecimal");
+		}
+	}
+
+	/** Refuses a number that would become a negative byte. */
+	public static void checkByte(String text) {
+		if (TimeRules.isNumber(text) && Double.parseDouble(text) >= 128) {
+			throw new RefusedValueException("a number above 127 does not fit a byte. Declare an int");
+		}
+	}
+
+	/** Refuses a whole number other than 0 and 1 for a boolean. */
+	public static void checkBoolean(String text) {
+		if (!text.equals("0") && !text.equals("1") && INTEGER.matcher(text).matches()) {
+			throw new RefusedValueException("a number other than 0 and 1 is neither true nor false. Declare an int");
+		}
+	}
+
+	/** The refusal of a number for an enum that has no codes. */
+	public static RefusedValueException ambiguousPosition(Class<?> type) {
+		return new RefusedValueException("a number could stand for any constant of " + type.getSimpleName()
+				+ ". Declare their codes with @JsonValue or in a Converter bean, or ask for positions with @JsonFormat(shape = NUMBER)");
 	}
 
 	/** Refuses a finite number that has become infinite. */

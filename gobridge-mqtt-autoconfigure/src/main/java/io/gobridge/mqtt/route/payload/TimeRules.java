@@ -107,7 +107,7 @@ public final class TimeRules {
 				? text.substring(0, DATE_LENGTH) + 'T' + text.substring(DATE_LENGTH + 1) : text;
 	}
 
-	private static boolean isIsoDate(String text) {
+	static boolean isIsoDate(String text) {
 		return text.startsWith("-", 4) && text.startsWith("-", 7);
 	}
 
@@ -123,7 +123,7 @@ public final class TimeRules {
 				Long.remainderUnsigned(nanos, 1_000_000_000));
 	}
 
-	private static Object as(Class<?> type, ZonedDateTime time) {
+	static Object as(Class<?> type, ZonedDateTime time) {
 		if (Temporal.class.isAssignableFrom(type)) {
 			return (type == OffsetDateTime.class) ? time.toOffsetDateTime() : time;
 		}

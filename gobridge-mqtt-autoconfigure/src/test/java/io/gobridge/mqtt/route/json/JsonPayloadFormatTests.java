@@ -4,7 +4,6 @@ import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.Reader;
 import java.lang.reflect.Type;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -98,12 +97,10 @@ class JsonPayloadFormatTests {
 				"[" + "1,".repeat(2000) + "1]", "{\"celsius\":1" + "0".repeat(1100) + "}")) {
 			payloads.add(text.getBytes(StandardCharsets.UTF_8));
 		}
-		for (String charset : List.of("UTF-16BE", "UTF-16LE", "UTF-16", "UTF-32BE", "UTF-32LE", "ISO-8859-1")) {
-			payloads.add("{\"unit\":\"é\"}".getBytes(Charset.forName(charset)));
-		}
+		payloads.add("{\"unit\":\"é\"}".getBytes(StandardCharsets.ISO_8859_1));
 		payloads.add("\uFEFF{\"celsius\":1}".getBytes(StandardCharsets.UTF_8));
 		payloads.add(new byte[] { '{', '"', 'u', 'n', 'i', 't', '"', ':', '"', (byte) 0xC3, '"', '}' });
-		payloads.add(new byte[] { '{', 0, 0, '}' });
+
 		return payloads;
 	}
 
