@@ -120,8 +120,8 @@ class MisreadPayloadTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "java.time.Instant,253402300799", "java.time.Instant,177261930000000000",
-			"java.time.LocalDateTime,1772619300", "java.time.LocalDate,1772619300",
+	@CsvSource({ "java.time.Instant,253402300799", "java.time.Instant,177261930000000000", "java.time.Instant,1e100",
+			"java.time.Instant,1e99999", "java.time.LocalDateTime,1772619300", "java.time.LocalDate,1772619300",
 			"java.time.LocalDate,1772619300000" })
 	void aNumberThatIsNoTimeNamesALong(Class<?> type, String time) {
 		assertThat(failure(plain, type.arrayType(), "[" + time + "]")).containsIgnoringCase("declare a long")

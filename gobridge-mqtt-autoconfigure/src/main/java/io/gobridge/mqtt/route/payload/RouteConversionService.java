@@ -134,11 +134,12 @@ public final class RouteConversionService implements ConversionService {
 	private @Nullable Object convertByRules(@Nullable Object value, @Nullable TypeDescriptor source,
 			TypeDescriptor target) {
 		TypeDescriptor element = elementOf(target);
-		if (value == null || !TextRules.appliesTo(((element != null) ? element : target).getObjectType())) {
-			return convertWithService(value, source, target);
-		}
-		if (element != null && target.getType() == Optional.class) {
+		if (value != null && element != null && target.getType() == Optional.class) {
 			return Optional.ofNullable(convert(value, source, element));
+		}
+		if (!(value instanceof String || value instanceof List)
+				|| !TextRules.appliesTo(((element != null) ? element : target).getObjectType())) {
+			return convertWithService(value, source, target);
 		}
 		// A header has a list of values if its user property is repeated.
 		if (element != null) {

@@ -6,7 +6,6 @@ import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.Calendar;
 import java.util.Date;
-import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -51,6 +50,9 @@ public final class TextRules {
 	static @Nullable Object read(Class<?> type, String text, @Nullable ZoneId zone,
 			Function<String, @Nullable Object> usual) {
 		String clean = text.strip();
+		if ((type == Integer.class || type == Long.class) && text.chars().allMatch(Character::isDigit)) {
+			return usual.apply(text);
+		}
 		if (type == Boolean.class) {
 			checkBoolean(clean);
 			return usual.apply(text);
@@ -67,16 +69,7 @@ public final class TextRules {
 			return usual.apply(ZERO_FRACTION.matcher(clean).replaceFirst(""));
 		}
 		if (type.isEnum()) {
-			List<String> names = Stream.of(type.getEnumConstants()).map((each) -> ((Enum<?>) each).name()).toList();
-			if (!names.contains(clean) && names.stream().filter(clean::equalsIgnoreCase).count() > 1) {
-				throw ambiguousConstant(type);
-			}
-			try {
-				return usual.apply(text);
-			}
-			catch (ConversionException ex) {
-				throw TimeRules.isNumber(clean) ? ambiguousPosition(type) : ex;
-			}
+			return constant(type, text, usual);
 		}
 		if (DAY_OR_MONTH_FIRST.matcher(clean).lookingAt()) {
 			throw new RefusedValueException("either number of a date could be its month. Name the publisher's pattern "
@@ -86,6 +79,22 @@ public final class TextRules {
 		boolean legacy = Date.class.isAssignableFrom(type) || Calendar.class.isAssignableFrom(type);
 		return TimeRules.read(type, clean, zone, () -> (legacy && TimeRules.isIsoDate(clean))
 				? TimeRules.as(type, ZonedDateTime.parse(TimeRules.withT(clean))) : usual.apply(text));
+	}
+
+	private static @Nullable Object constant(Class<?> type, String text, Function<String, @Nullable Object> usual) {
+		String name = text.strip();
+		Object value;
+		try {
+			value = usual.apply(text);
+		}
+		catch (ConversionException ex) {
+			throw TimeRules.isNumber(name) ? ambiguousPosition(type) : ex;
+		}
+		if (value instanceof Enum<?> constant && !constant.name().equals(name) && Stream.of(type.getEnumConstants())
+			.anyMatch((other) -> other != value && ((Enum<?>) other).name().equalsIgnoreCase(name))) {
+			throw ambiguousConstant(type);
+		}
+		return value;
 	}
 
 	/** Refuses text that is only read as a number by dropping characters. */

@@ -44,7 +44,7 @@ public final class TimeRules {
 
 	private static final int DATE_LENGTH = "2026-03-01".length();
 
-	private static final Pattern NUMBER = Pattern.compile("[+-]?\\d{1,40}+(\\.\\d{1,40}+)?([eE][+-]?\\d{1,4})?");
+	private static final Pattern NUMBER = Pattern.compile("[+-]?\\d{1,1000}+(\\.\\d{1,1000}+)?([eE][+-]?\\d{1,9})?");
 
 	/** A duration as Protocol Buffers writes it in JSON. */
 	private static final Pattern SECONDS = Pattern.compile("-?\\d{1,18}(\\.\\d{1,9})?s");
@@ -96,7 +96,8 @@ public final class TimeRules {
 			Supplier<@Nullable Object> usual) {
 		Instant point = (type == Instant.class || POINTS.contains(type)) ? ofEpoch(number) : null;
 		if (point == null) {
-			return checkYear(usual.get());
+			// Jackson reads a number that is far too large as some other time.
+			return checkYear((number.precision() - number.scale() <= 18) ? usual.get() : Instant.MAX);
 		}
 		return (type == Instant.class) ? point : as(type, point.atZone((zone != null) ? zone : ZoneOffset.UTC));
 	}
