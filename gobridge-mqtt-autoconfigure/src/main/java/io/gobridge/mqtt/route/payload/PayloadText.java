@@ -20,6 +20,8 @@ public record PayloadText(PayloadRemedies remedies, boolean converted) {
 
 	private static final String BYTE_ORDER_MARK = "\uFEFF";
 
+	private static final char REPLACEMENT = '\uFFFD';
+
 	private static final byte[] UTF_8_MARK = BYTE_ORDER_MARK.getBytes(StandardCharsets.UTF_8);
 
 	/**
@@ -29,7 +31,11 @@ public record PayloadText(PayloadRemedies remedies, boolean converted) {
 	public String decode(MqttDelivery delivery) {
 		Charset charset = ContentTypes.charset(delivery.contentType());
 		try {
-			String text = charset.newDecoder().decode(ByteBuffer.wrap(delivery.payload())).toString();
+			// The strict decoder is slower, and takes three times the heap.
+			String text = new String(delivery.payload(), charset);
+			if (text.indexOf(REPLACEMENT) >= 0) {
+				charset.newDecoder().decode(ByteBuffer.wrap(delivery.payload()));
+			}
 			return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
 		}
 		catch (CharacterCodingException ex) {
