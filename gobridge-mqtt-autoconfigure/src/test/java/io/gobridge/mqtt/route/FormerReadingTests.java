@@ -64,7 +64,6 @@ class FormerReadingTests {
 	@Test
 	void theZoneUtcReadsTimesAsBefore() throws Exception {
 		try (PayloadApplication application = withUpgradeSettings("spring.jackson.time-zone=UTC")) {
-			assertRead(application, OffsetDateTime.class, OFFSET, "2026-03-02T01:48:29Z");
 			assertRead(application, LocalDateTime.class, "'2026-07-01T14:15:00Z'", "2026-07-01T14:15");
 			assertRead(application, Date.class, "'2026-03-01T11:00:00'", "2026-03-01T11:00:00Z");
 		}

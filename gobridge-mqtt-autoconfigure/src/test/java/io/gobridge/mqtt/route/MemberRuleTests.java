@@ -104,10 +104,10 @@ class MemberRuleTests {
 	}
 
 	@Test
-	void anAnySetterGetsInexactMembers() throws Exception {
-		Open open = (Open) APPLICATION.convert(Open.class, "{'Time':'noon'}");
-		assertThat(open.time).isNull();
-		assertThat(open.others).containsExactly(entry("Time", "noon"));
+	void anAnySetterGetsOnlyTheMembersThatFillNoProperty() throws Exception {
+		Open open = (Open) APPLICATION.convert(Open.class, "{'Time':'noon','rssi':1}");
+		assertThat(open.time).isEqualTo("noon");
+		assertThat(open.others).containsExactly(entry("rssi", 1));
 	}
 
 	@Test

@@ -4,7 +4,9 @@ import java.lang.reflect.Type;
 import java.math.BigInteger;
 import java.sql.Timestamp;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Calendar;
 import java.util.Date;
@@ -109,9 +111,10 @@ class PayloadShapeTests {
 		return Stream.of(arguments(Date.class, "'2026-07-01T07:17:52'", NO_OFFSET),
 				arguments(Date.class, "'2026-07-01 07:17:52'", NO_OFFSET),
 				arguments(Timestamp.class, "'2026-07-01T07:17:52.000'", NO_OFFSET),
-				arguments(Date.class, "'2026-07-01'", NO_OFFSET), arguments(Instant.class, "177235920000", "year 2286"),
-				arguments(Boolean.class, "37", NOT_A_BOOLEAN), arguments(Boolean.class, "-1", NOT_A_BOOLEAN),
-				arguments(Byte.class, "200", "does not fit a byte"),
+				arguments(Date.class, "'2026-07-01'", NO_OFFSET),
+				arguments(Date.class, "'2026-02-30T11:00:00Z'", "ISO 8601"),
+				arguments(Instant.class, "177235920000", "year 2286"), arguments(Boolean.class, "37", NOT_A_BOOLEAN),
+				arguments(Boolean.class, "-1", NOT_A_BOOLEAN), arguments(Byte.class, "200", "does not fit a byte"),
 				arguments(Boolean.class, "4294967296", NOT_A_BOOLEAN), arguments(Long.class, "21.5", "fraction"),
 				arguments(BigInteger.class, "21.5", "fraction"), arguments(Double.class, "'70F'", "a unit"),
 				arguments(Float.class, "1e39", "out of range"), arguments(Power.class, "2", "any constant"),
@@ -137,6 +140,10 @@ class PayloadShapeTests {
 				arguments(OptionalInt.class, "2.5", "OptionalInt", "fraction"),
 				arguments(Unwrapping.class, "{'open':3,'name':'s3cret'}", "open", NOT_A_BOOLEAN),
 				arguments(Sensor[].class, STRANGE, "[time, energy] in Sensor", "neither an array"),
+				arguments(Sensor[].class, "{}", "Sensor[]", "empty object"),
+				arguments(Air.class, "{'pm1_0':3,'pm2_5':4}", "'pm10'", "@JsonProperty"),
+				arguments(Air.class, "{'PM25':{'a':1}}", "'pm25'", "an object is not a valid"),
+				arguments(Air.class, "{'PM25':'n/a'}", "'pm25'", "a value is not a valid"),
 				arguments(Tree.class, "{'Next':".repeat(40) + "{}" + "}".repeat(40), "next", "exact names"));
 	}
 
@@ -161,7 +168,10 @@ class PayloadShapeTests {
 				arguments(Command.class, "{'LEVEL':2,'type':'dim','level':1}", "{'type':'dim','level':1}"),
 				arguments(Unwrapping.class, "{'Open':true,'NAME':'a'}", "{'open':true,'name':'a'}"),
 				arguments(Sensor[].class, "[" + PLUG + "," + plug + "]", "[" + plug + "," + plug + "]"),
-				arguments(Sensor[].class, PLUG, "[" + plug + "]"));
+				arguments(Sensor[].class, PLUG, "[" + plug + "]"),
+				arguments(Air.class, "{'pm2_5':4,'-pm10':1}", "{'pm25':4}"),
+				arguments(Outer.class, "{'Part':{'raw_value':1}}", "{'part':{'rawValue':1}}"),
+				arguments(Outer.class, "{'air':{'PM25':1,'PM10':2}}", "{'air':{'pm10':2}}"));
 	}
 
 	@ParameterizedTest
@@ -181,6 +191,36 @@ class PayloadShapeTests {
 				arguments(Command.class, "{'s3cret':1,'type':'dim'}", "[level] in Dim"),
 				arguments(Sensor[].class, "[" + STRANGE + "]", "in Sensor"),
 				arguments(Hidden.class, "{'celsius':21.5}", "no setters in Hidden"));
+	}
+
+	@Test
+	void anInnerClassGetsItsValue() throws Exception {
+		assertThat(((Outer) application.read(Outer.class, json("{'part':{'RawValue':7}}"))).part.rawValue).isEqualTo(7);
+	}
+
+	@Test
+	void aPatternOfDigitsAppliesToANumber() throws Exception {
+		assertThat(application.read(Compact.class, json("{'day':20260301,'hour':2026070107,'at':1782890272000}")))
+			.isEqualTo(new Compact(LocalDate.of(2026, 3, 1), Date.from(Instant.parse("2026-07-01T07:00:00Z")), UTC));
+	}
+
+	@Test
+	void aWholeDecimalKeepsAllItsDigits() throws Exception {
+		assertThat(application.read(long.class, json("9007199254740993.0"))).isEqualTo(9007199254740993L);
+		assertThat((long[]) application.read(long[].class, json("[9007199254740993.0]")))
+			.containsExactly(9007199254740993L);
+	}
+
+	@Test
+	void aNamedZoneKeepsOffsetsAndUnknownConstantsKeepTheirCase() throws Exception {
+		try (PayloadApplication own = new PayloadApplication(List.of(), "spring.jackson.time-zone=Europe/Berlin",
+				"spring.jackson.datatype.enum.read-unknown-enum-values-as-null=true")) {
+			assertThat(own.read(OffsetDateTime.class, json("'2026-03-01T20:48:29-05:00'")))
+				.hasToString("2026-03-01T20:48:29-05:00");
+			assertThat(own.read(ResolvableType.forClassWithGenerics(Map.class, Power.class, Integer.class).getType(),
+					json("{'on':1}")))
+				.isEqualTo(Map.of(Power.ON, 1));
+		}
 	}
 
 	@Test
@@ -438,6 +478,28 @@ class PayloadShapeTests {
 	}
 
 	record Tree(Tree next) {
+	}
+
+	record Air(Double pm10, Double pm25) {
+	}
+
+	record Compact(@JsonFormat(pattern = "yyyyMMdd") LocalDate day, @JsonFormat(pattern = "yyyyMMddHH") Date hour,
+			@JsonFormat(pattern = "yyyyMMddHHmmss") Date at) {
+	}
+
+	public static class Outer {
+
+		public Part part;
+
+		@JsonIgnoreProperties("PM25")
+		public Air air;
+
+		public class Part {
+
+			public int rawValue;
+
+		}
+
 	}
 
 }

@@ -153,7 +153,7 @@ final class JsonFailures {
 		return Objects.requireNonNullElse(ForeignTrees.explain(type),
 				((token == JsonToken.START_ARRAY) ? "an array"
 						: (token == JsonToken.START_OBJECT) ? "an object" : "a value") + " is not a valid "
-						+ type.getSimpleName());
+						+ type.getSimpleName() + ". Declare the type that the publisher sends");
 	}
 
 	private static String missingPrimitive(Class<?> primitive) {

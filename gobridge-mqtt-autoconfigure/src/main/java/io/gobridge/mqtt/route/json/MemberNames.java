@@ -33,8 +33,11 @@ final class MemberNames {
 	/** The name of each property, by its index. */
 	final List<String> properties = new ArrayList<>();
 
-	/** Whether the class takes every member, in a map or with an any-setter. */
-	final boolean takesAny;
+	/** Whether the class is created from one value, such as a map of all members. */
+	final boolean delegates;
+
+	/** Whether the members that fill no property go to an any-setter. */
+	private final boolean takesAny;
 
 	/** Why the class cannot be read, if it is a tree of another JSON library. */
 	final @Nullable String foreignTree;
@@ -54,10 +57,12 @@ final class MemberNames {
 	/** The annotation of another library that names a member, by that name. */
 	private final Map<String, String> foreign;
 
-	MemberNames(BeanDeserializerBase bean, BeanDescription description, DeserializationConfig config) {
+	MemberNames(BeanDeserializerBase bean, BeanDescription description, DeserializationConfig config,
+			Set<String> ignoredHere) {
 		this.type = description.getBeanClass();
-		this.takesAny = bean.hasAnySetter() || bean.getValueInstantiator().canCreateUsingDelegate();
-		this.foreignTree = this.takesAny ? null : ForeignTrees.explain(this.type);
+		this.takesAny = bean.hasAnySetter();
+		this.delegates = bean.getValueInstantiator().canCreateUsingDelegate();
+		this.foreignTree = (this.takesAny || this.delegates) ? null : ForeignTrees.explain(this.type);
 		this.exact = bean.isCaseInsensitive() ? new TreeMap<>(String.CASE_INSENSITIVE_ORDER) : new HashMap<>();
 		this.foreign = IgnoredAnnotations.memberNames(description);
 		Consumer<SettableBeanProperty> add = (property) -> add(property.getName(), property.findAliases(config));
@@ -71,11 +76,12 @@ final class MemberNames {
 			.concat(description.getIgnoredPropertyNames().stream(),
 					(ignored != null) ? ignored.findIgnoredForDeserialization().stream() : Stream.empty())
 			.forEach((name) -> this.exact.putIfAbsent(name, IGNORED));
+		ignoredHere.forEach((name) -> this.exact.put(name, IGNORED));
 	}
 
 	private void add(String name, List<PropertyName> aliases) {
 		Integer known = this.exact.get(name);
-		if (known == null || !this.properties.get(known).equals(name) && !aliases.isEmpty()) {
+		if (known == null || (!this.properties.get(known).equals(name) && !aliases.isEmpty())) {
 			int index = this.properties.size();
 			this.properties.add(name);
 			Stream.concat(Stream.of(name), aliases.stream().map(PropertyName::getSimpleName)).forEach((each) -> {
@@ -102,11 +108,12 @@ final class MemberNames {
 
 	/**
 	 * The properties whose names differ from a member's only in letter case, "_" and "-".
-	 * In short names the case has a meaning, as in T and t. A leading "_" marks metadata.
+	 * In short names the case has a meaning, as in T and t. A leading "_" marks metadata,
+	 * and a leading "-" the opposite.
 	 */
 	Set<Integer> similar(String member) {
 		String simple = simplify(member);
-		return (simple.length() <= 2 || member.startsWith("_")) ? Set.of()
+		return (simple.length() <= 2 || member.startsWith("_") || member.startsWith("-")) ? Set.of()
 				: this.similar.getOrDefault(simple, Set.of());
 	}
 
@@ -123,10 +130,10 @@ final class MemberNames {
 		}
 	}
 
-	/** Whether the class has nothing to fill, and so is meant to ignore its members. */
-	boolean isMarker() {
-		return this.properties.isEmpty() && Stream.of(this.type.getDeclaredFields())
-			.allMatch((field) -> Modifier.isStatic(field.getModifiers()));
+	/** Whether the class takes any member, or has nothing to fill. */
+	boolean needsNoMatch() {
+		return this.takesAny || (this.properties.isEmpty() && Stream.of(this.type.getDeclaredFields())
+			.allMatch((field) -> Modifier.isStatic(field.getModifiers())));
 	}
 
 	/** Names the class and its properties. Names from a payload may be confidential. */

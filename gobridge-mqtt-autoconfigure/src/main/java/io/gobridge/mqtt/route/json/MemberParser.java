@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 import io.gobridge.mqtt.route.payload.RefusedValueException;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +25,7 @@ import tools.jackson.databind.util.TokenBuffer;
  */
 final class MemberParser extends JsonParserDelegate {
 
-	/** Each buffered object holds a copy of the objects within it. */
-	private static final int MAX_BUFFERED = 32;
+	private static final Pattern ZERO_FRACTION = Pattern.compile("\\d[_-]0");
 
 	private final DeserializationContext context;
 
@@ -62,21 +62,12 @@ final class MemberParser extends JsonParserDelegate {
 		return (parser instanceof MemberParser members) ? members.delegate : parser;
 	}
 
-	/** Creates a buffer for an object. The caller ends its count in the findings. */
-	static TokenBuffer buffer(JsonParser parser, DeserializationContext context) {
-		if (++RuleContext.findings(context).buffered > MAX_BUFFERED) {
-			throw new RefusedValueException("more than " + MAX_BUFFERED + " nested objects differ from their classes. "
-					+ "Give the classes the publisher's exact names and nesting");
-		}
-		return context.bufferForInputBuffering(parser);
-	}
-
 	/** Ends the object, and returns whether it had members and none has matched. */
 	boolean end() {
 		if (this.object == null) {
-			RuleContext.findings(this.context).buffered--;
+			RuleContext.endReplay(this.context);
 		}
-		return this.unused && !this.matched && !this.names.isMarker();
+		return this.unused && !this.matched && !this.names.needsNoMatch();
 	}
 
 	@Override
@@ -130,7 +121,7 @@ final class MemberParser extends JsonParserDelegate {
 
 	private void bufferRest() {
 		JsonParser parser = this.delegate;
-		TokenBuffer rest = buffer(parser, this.context);
+		TokenBuffer rest = this.context.bufferForInputBuffering(parser);
 		rest.writeStartObject();
 		List<Map.Entry<String, TokenBuffer>> inexact = new ArrayList<>();
 		for (; parser.hasToken(JsonToken.PROPERTY_NAME); parser.nextToken()) {
@@ -149,8 +140,8 @@ final class MemberParser extends JsonParserDelegate {
 			rest.append(member.getValue());
 		}
 		rest.writeEndObject();
+		this.delegate = RuleContext.replay(rest, parser, this.context);
 		this.object = null;
-		this.delegate = rest.asParserOnFirstToken(this.context, parser);
 		this.delegate.nextToken();
 	}
 
@@ -165,6 +156,11 @@ final class MemberParser extends JsonParserDelegate {
 			throw new RefusedValueException(((unset.size() > 1) ? "a member could fill several properties, such as '"
 					: "several members could fill the property '") + property
 					+ "'. Give it the publisher's exact name, with @JsonProperty");
+		}
+		if (ZERO_FRACTION.matcher(member).find() && !ZERO_FRACTION.matcher(property).find()) {
+			throw new RefusedValueException("a member would fill the property '" + property
+					+ "', but may have another number in its name, as pm1_0 has beside pm10. "
+					+ "Name it with @JsonProperty or @JsonIgnoreProperties");
 		}
 		this.matched = true;
 		RuleContext.findings(this.context).renamed = true;

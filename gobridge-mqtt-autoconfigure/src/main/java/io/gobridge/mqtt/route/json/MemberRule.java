@@ -1,16 +1,23 @@
 package io.gobridge.mqtt.route.json;
 
+import java.util.Set;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.gobridge.mqtt.route.payload.RefusedValueException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.BeanProperty;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.deser.bean.BeanDeserializer;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.util.NameTransformer;
+
+import org.springframework.util.ClassUtils;
 
 /** Reads an object through a {@link MemberParser}, which matches inexact member names. */
 final class MemberRule extends DelegatingDeserializer {
@@ -19,20 +26,46 @@ final class MemberRule extends DelegatingDeserializer {
 
 	private final DeserializationConfig config;
 
+	/** The members that the referring property ignores. */
+	private final Set<String> ignored;
+
 	/**
 	 * Created on first use, since Jackson resolves the properties late. Races do no harm.
 	 */
 	private @Nullable MemberNames names;
 
-	MemberRule(ValueDeserializer<?> bean, BeanDescription description, DeserializationConfig config) {
+	private MemberRule(ValueDeserializer<?> bean, BeanDescription description, DeserializationConfig config,
+			Set<String> ignored) {
 		super(bean);
+		this.ignored = ignored;
 		this.description = description;
 		this.config = config;
 	}
 
+	static ValueDeserializer<?> around(BeanDeserializerBase bean, BeanDescription description,
+			DeserializationConfig config) {
+		MemberRule rule = new MemberRule(bean, description, config, Set.of());
+		return (ClassUtils.isInnerClass(description.getBeanClass()) && bean instanceof BeanDeserializer inner)
+				? new OfInnerClass(inner, rule) : rule;
+	}
+
 	@Override
 	protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> bean) {
-		return (bean instanceof BeanDeserializerBase) ? new MemberRule(bean, this.description, this.config) : bean;
+		return with(bean, this.ignored);
+	}
+
+	private ValueDeserializer<?> with(ValueDeserializer<?> bean, Set<String> ignored) {
+		return (bean instanceof BeanDeserializerBase) ? new MemberRule(bean, this.description, this.config, ignored)
+				: bean;
+	}
+
+	@Override
+	public ValueDeserializer<?> createContextual(DeserializationContext context, @Nullable BeanProperty property) {
+		ValueDeserializer<?> contextual = super.createContextual(context, property);
+		JsonIgnoreProperties ignored = (property != null) ? property.getAnnotation(JsonIgnoreProperties.class) : null;
+		return (ignored != null && contextual instanceof MemberRule rule)
+				? with(rule._delegatee, JsonIgnoreProperties.Value.from(ignored).findIgnoredForDeserialization())
+				: contextual;
 	}
 
 	/** The members of an unwrapped value are matched as those of its owner. */
@@ -56,21 +89,60 @@ final class MemberRule extends DelegatingDeserializer {
 	private Object read(JsonParser parser, DeserializationContext context, @Nullable Object merged) {
 		MemberNames names = this.names;
 		if (names == null) {
-			names = new MemberNames((BeanDeserializerBase) this._delegatee, this.description, this.config);
+			names = new MemberNames((BeanDeserializerBase) this._delegatee, this.description, this.config,
+					this.ignored);
 			this.names = names;
 		}
 		JsonToken token = parser.currentToken();
 		if (names.foreignTree != null && !token.isScalarValue()) {
 			throw new RefusedValueException(names.foreignTree);
 		}
-		MemberParser members = (!names.takesAny
+		MemberParser members = (!names.delegates
 				&& (token == JsonToken.START_OBJECT || token == JsonToken.PROPERTY_NAME))
 						? new MemberParser(parser, context, names) : null;
 		JsonParser source = (members != null) ? members : parser;
-		Object value = (merged != null) ? super.deserialize(source, context, merged)
-				: this._delegatee.deserialize(source, context);
-		RuleContext.findings(context).unmatched = (members != null && members.end()) ? names : null;
-		return value;
+		try {
+			return (merged != null) ? super.deserialize(source, context, merged)
+					: this._delegatee.deserialize(source, context);
+		}
+		finally {
+			RuleContext.findings(context).unmatched = (members != null && members.end()) ? names : null;
+		}
+
+	}
+
+	/**
+	 * Jackson gives an inner class its outer object only if it has a bean deserializer.
+	 */
+	private static final class OfInnerClass extends BeanDeserializer {
+
+		private final ValueDeserializer<Object> rule;
+
+		OfInnerClass(BeanDeserializer bean, ValueDeserializer<Object> rule) {
+			super(bean);
+			this.rule = rule;
+		}
+
+		@Override
+		public void resolve(DeserializationContext context) {
+			this.rule.resolve(context);
+		}
+
+		@Override
+		public ValueDeserializer<?> createContextual(DeserializationContext context, @Nullable BeanProperty property) {
+			return new OfInnerClass(this, (MemberRule) this.rule.createContextual(context, property));
+		}
+
+		@Override
+		public Object deserialize(JsonParser parser, DeserializationContext context) {
+			return this.rule.deserialize(parser, context);
+		}
+
+		@Override
+		public Object deserialize(JsonParser parser, DeserializationContext context, Object inner) {
+			return this.rule.deserialize(parser, context, inner);
+		}
+
 	}
 
 }

@@ -109,8 +109,8 @@ final class NumberRule extends DelegatingDeserializer {
 	private Object read(JsonParser parser, DeserializationContext context, JsonToken token) {
 		check(parser);
 		try {
-			return this._delegatee.deserialize((token == JsonToken.START_ARRAY) ? new Elements(parser) : parser,
-					context);
+			return this._delegatee.deserialize((token == JsonToken.START_ARRAY || token == JsonToken.VALUE_NUMBER_FLOAT)
+					? new Elements(parser) : parser, context);
 		}
 		catch (InvalidFormatException | StreamReadException ex) {
 			if (this.kind == Kind.OCTETS && token == JsonToken.VALUE_STRING
@@ -183,6 +183,14 @@ final class NumberRule extends DelegatingDeserializer {
 			JsonToken token = this.delegate.nextToken();
 			check(this.delegate);
 			return token;
+		}
+
+		/** Jackson would round 9007199254740993.0 to a double first. */
+		@Override
+		public long getValueAsLong() {
+			long rounded = super.getValueAsLong();
+			return (hasToken(JsonToken.VALUE_NUMBER_FLOAT) && Math.abs((double) rounded) >= 0x1p53)
+					? new BigDecimal(getString()).longValue() : rounded;
 		}
 
 	}

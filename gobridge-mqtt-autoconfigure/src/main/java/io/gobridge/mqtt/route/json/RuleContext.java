@@ -1,5 +1,8 @@
 package io.gobridge.mqtt.route.json;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
+
 import io.gobridge.mqtt.route.payload.RefusedValueException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.FormatSchema;
@@ -14,6 +17,7 @@ import tools.jackson.databind.cfg.DeserializationContexts;
 import tools.jackson.databind.deser.DeserializationContextExt;
 import tools.jackson.databind.deser.DeserializerCache;
 import tools.jackson.databind.deser.DeserializerFactory;
+import tools.jackson.databind.util.TokenBuffer;
 
 /**
  * Jackson's context for reading one payload. It refuses a second document, and reports
@@ -22,7 +26,13 @@ import tools.jackson.databind.deser.DeserializerFactory;
 @SuppressWarnings("unchecked") // For readTree, which is inherited from Jackson
 final class RuleContext extends DeserializationContextExt {
 
+	/** Each buffered object holds a copy of the objects within it. */
+	private static final int MAX_REPLAYS = 32;
+
 	private final Findings findings = new Findings();
+
+	/** The parsers that the current replays have replaced. */
+	private @Nullable Deque<JsonParser> replaced;
 
 	private RuleContext(TokenStreamFactory streams, DeserializerFactory factory, DeserializerCache cache,
 			DeserializationConfig config, FormatSchema schema, InjectableValues values) {
@@ -32,6 +42,31 @@ final class RuleContext extends DeserializationContextExt {
 	/** A custom deserializer may cache a rule, and use it with another mapper too. */
 	static Findings findings(DeserializationContext context) {
 		return (context instanceof RuleContext rules) ? rules.findings : new Findings();
+	}
+
+	/**
+	 * Returns a parser at the first token of a buffer. Until {@link #endReplay},
+	 * Jackson's errors describe the tokens of that parser.
+	 */
+	static JsonParser replay(TokenBuffer buffer, JsonParser source, DeserializationContext context) {
+		JsonParser parser = buffer.asParserOnFirstToken(context, source);
+		if (context instanceof RuleContext rules) {
+			rules.replaced = (rules.replaced != null) ? rules.replaced : new ArrayDeque<>();
+			if (rules.replaced.size() == MAX_REPLAYS) {
+				throw new RefusedValueException(
+						"more than " + MAX_REPLAYS + " nested objects differ from their classes. "
+								+ "Give the classes the publisher's exact names and nesting");
+			}
+			rules.replaced.push(rules._parser);
+			rules._parser = parser;
+		}
+		return parser;
+	}
+
+	static void endReplay(DeserializationContext context) {
+		if (context instanceof RuleContext rules && rules.replaced != null) {
+			rules._parser = rules.replaced.pop();
+		}
 	}
 
 	/** Returns the {@link Findings} in place of the value, if there are any. */
@@ -59,9 +94,6 @@ final class RuleContext extends DeserializationContextExt {
 
 		/** The type of the object that was read last, if none of its members matched. */
 		@Nullable MemberNames unmatched;
-
-		/** How many of the objects that are being read have been buffered. */
-		int buffered;
 
 	}
 

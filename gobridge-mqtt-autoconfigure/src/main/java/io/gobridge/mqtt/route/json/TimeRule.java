@@ -54,7 +54,8 @@ final class TimeRule extends DelegatingDeserializer {
 	@Override
 	public @Nullable Object deserialize(JsonParser parser, DeserializationContext context) {
 		if (this._valueClass == Instant.class && parser.isExpectedNumberIntToken()
-				&& parser.getNumberType() != JsonParser.NumberType.BIG_INTEGER && readsUnits(context)) {
+				&& parser.getNumberType() != JsonParser.NumberType.BIG_INTEGER && readsUnits(context)
+				&& !this.format.hasPattern()) {
 			// The most common time needs no text, and Jackson agrees on seconds.
 			long number = parser.getLongValue();
 			if (number >= 1_000_000_000L && number < 10_000_000_000L) {
@@ -91,6 +92,11 @@ final class TimeRule extends DelegatingDeserializer {
 					// No key was ever made from a time that Jackson refuses.
 				}
 			}
+		}
+		if (number && !string && this.format.getPattern().length() == text.length()
+				&& this.format.getPattern().chars().allMatch(Character::isLetter)) {
+			// Jackson would apply a pattern such as yyyyMMdd only to a string.
+			return super.deserialize(ValueRules.parserOf(text, context), context);
 		}
 		if (type == OffsetTime.class || (string && hasPattern(context, number)) || (number && !readsUnits(context))) {
 			return usual(parser, context, text);

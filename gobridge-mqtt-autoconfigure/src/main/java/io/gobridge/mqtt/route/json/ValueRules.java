@@ -13,12 +13,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
-import io.gobridge.mqtt.route.payload.RefusedValueException;
 import io.gobridge.mqtt.route.payload.TimeRules;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.Base64Variants;
 import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DatabindException;
 import tools.jackson.databind.DeserializationConfig;
@@ -28,14 +26,12 @@ import tools.jackson.databind.JavaType;
 import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.ValueDeserializer;
-import tools.jackson.databind.annotation.JacksonStdImpl;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.DeserializationContexts;
 import tools.jackson.databind.cfg.MapperBuilder;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.deser.jdk.EnumDeserializer;
-import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.ext.jdk8.OptionalDoubleDeserializer;
 import tools.jackson.databind.ext.jdk8.OptionalIntDeserializer;
 import tools.jackson.databind.ext.jdk8.OptionalLongDeserializer;
@@ -44,8 +40,6 @@ import tools.jackson.databind.type.ArrayType;
 import tools.jackson.databind.type.CollectionType;
 import tools.jackson.databind.type.ReferenceType;
 import tools.jackson.databind.util.TokenBuffer;
-
-import org.springframework.util.ClassUtils;
 
 /**
  * Puts the rules for payloads around Jackson's own deserializers, in a copy of the
@@ -83,7 +77,7 @@ final class ValueRules extends ValueDeserializerModifier {
 		if (builder.deserializationContexts().getClass() == DeserializationContexts.DefaultImpl.class) {
 			builder.deserializationContexts(new RuleContext.Factory(null, null, null));
 		}
-		if (!config.hasExplicitTimeZone() && !configured.test("datatype.datetime.adjust-dates-to-context-time-zone")) {
+		if (!configured.test("datatype.datetime.adjust-dates-to-context-time-zone")) {
 			builder.disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE);
 		}
 		if (config.getBase64Variant() == Base64Variants.getDefaultVariant()) {
@@ -101,12 +95,9 @@ final class ValueRules extends ValueDeserializerModifier {
 	public ValueDeserializer<?> modifyDeserializer(DeserializationConfig config, BeanDescription.Supplier description,
 			ValueDeserializer<?> deserializer) {
 		Class<?> type = description.getBeanClass();
-		if (deserializer instanceof BeanDeserializerBase) {
+		if (deserializer instanceof BeanDeserializerBase bean) {
 			IgnoredAnnotations.checkDeserializers(config, description.get());
-			// Jackson passes an inner class its outer object only if it sees its own
-			// deserializer.
-			return ClassUtils.isInnerClass(type) ? deserializer
-					: new MemberRule(deserializer, description.get(), config);
+			return MemberRule.around(bean, description.get(), config);
 		}
 		if (!isJacksons(deserializer)) {
 			return deserializer;
@@ -172,14 +163,14 @@ final class ValueRules extends ValueDeserializerModifier {
 			@Override
 			public @Nullable Object deserializeKey(String key, DeserializationContext context) {
 				try {
-					return misread ? asValue(key, context) : keys.deserializeKey(key, context);
+					Object value = misread ? null : keys.deserializeKey(key, context);
+					if (value != null) {
+						return value;
+					}
 				}
 				catch (DatabindException ex) {
-					return asValue(key, context);
+					// The rules may read it, and otherwise say why not.
 				}
-			}
-
-			private Object asValue(String key, DeserializationContext context) {
 				return context.readValue(parserOf(key, context), type);
 			}
 
@@ -191,46 +182,6 @@ final class ValueRules extends ValueDeserializerModifier {
 		TokenBuffer buffer = context.bufferForInputBuffering();
 		buffer.writeString(text);
 		return buffer.asParserOnFirstToken(context);
-	}
-
-	/**
-	 * Reads one object as a list of one. The annotation keeps Jackson's fast path for
-	 * untyped values.
-	 */
-	@JacksonStdImpl
-	private static final class ListRule extends DelegatingDeserializer {
-
-		ListRule(ValueDeserializer<?> deserializer) {
-			super(deserializer);
-		}
-
-		@Override
-		protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> deserializer) {
-			return new ListRule(deserializer);
-		}
-
-		@Override
-		public Object deserialize(JsonParser parser, DeserializationContext context) {
-			// The elements have no member of the enclosing object, so they bypass its
-			// parser.
-			if (!parser.hasToken(JsonToken.START_OBJECT)) {
-				return this._delegatee.deserialize(MemberParser.unwrap(parser), context);
-			}
-			RuleContext.Findings findings = RuleContext.findings(context);
-			TokenBuffer array = MemberParser.buffer(parser, context);
-			array.writeStartArray();
-			array.copyCurrentStructure(parser);
-			array.writeEndArray();
-			findings.unmatched = null;
-			Object list = this._delegatee.deserialize(array.asParserOnFirstToken(context, parser), context);
-			findings.buffered--;
-			if (findings.unmatched != null) {
-				throw new RefusedValueException("an object is neither an array nor one of its elements, which have "
-						+ findings.unmatched.describe() + ". Declare a type with the publisher's nesting");
-			}
-			return list;
-		}
-
 	}
 
 }

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.route.payload;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.convert.ConversionException;
 
 /**
  * A value in a message can mean several things, or nothing that its type can hold. The
@@ -24,10 +25,13 @@ public final class RefusedValueException extends RuntimeException {
 						? refusal.getMessage() : null;
 	}
 
-	/** Adds the message of a refusal, if there is one, to the text of an error. */
+	/** Adds the remedy to the error about a topic variable or user property. */
 	public static String appendTo(String text, @Nullable Throwable failure) {
 		String refusal = explain(failure);
-		return (refusal != null) ? text + ": " + refusal : text;
+		if (refusal != null) {
+			return text + ": " + refusal;
+		}
+		return (failure instanceof ConversionException) ? text + ". Declare a String, or add a Converter bean" : text;
 	}
 
 }

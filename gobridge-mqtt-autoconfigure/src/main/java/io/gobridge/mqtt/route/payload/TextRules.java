@@ -129,7 +129,8 @@ public final class TextRules {
 	/** The refusal of a number for an enum that has no codes. */
 	public static RefusedValueException ambiguousPosition(Class<?> type) {
 		return new RefusedValueException("a number could stand for any constant of " + type.getSimpleName()
-				+ ". Declare their codes with @JsonValue or in a Converter bean, or ask for positions with @JsonFormat(shape = NUMBER)");
+				+ ". For JSON, declare their codes with @JsonValue, or ask for positions with @JsonFormat(shape = NUMBER). "
+				+ "For other text, add a Converter bean");
 	}
 
 	/** Refuses a finite number that has become infinite. */

@@ -87,8 +87,14 @@ public final class TimeRules {
 		if (LOCALS.contains(type)) {
 			return (isIsoDate(text) && hasOffset(text)) ? local(type, text, zone, usual) : usual.get();
 		}
-		return (Temporal.class.isAssignableFrom(type) || text.isEmpty() || hasOffset(text)) ? usual.get()
-				: withoutOffset(type, withT(text), zone);
+		if (Temporal.class.isAssignableFrom(type) || text.isEmpty()) {
+			return usual.get();
+		}
+		if (isIsoDate(text) && text.length() >= DATE_LENGTH) {
+			// The parser of Date would turn 30 February into March.
+			LocalDate.parse(text.substring(0, DATE_LENGTH));
+		}
+		return hasOffset(text) ? usual.get() : withoutOffset(type, withT(text), zone);
 	}
 
 	/** Reads a time from a number, by the same rules as from its text. */
