@@ -36,7 +36,7 @@ class ValueFreeConversionTests {
 	private static final PayloadFormat JSON = new JsonPayloadFormat(JsonMapper.builder().build());
 
 	static Stream<Arguments> anErrorNamesCauseAndPlaceButNoValue() {
-		return Stream.of(arguments(Reading.class, "{\"value\": 77,5}", "decimal comma", "column 14"),
+		return Stream.of(arguments(Reading.class, "{\"value\": 77,5}", "decimal comma", "'value'"),
 				arguments(Reading.class, "{\"value\": \"77,5\"}", "not a valid double", "'value'"),
 				arguments(Reading.class, "{\"v\": \"77,5\"}", "not a valid double", "property"),
 				arguments(Reading.class, "77,5", "decimal comma", "Reading"),
@@ -45,10 +45,10 @@ class ValueFreeConversionTests {
 				arguments(Reading.class, "{\"value\": \"sesame\", 77: 5}", "not a valid double", "'value'"),
 				arguments(Reading.class, "{\"value\": 1, 77: 5}", "without quotes", "Reading"),
 				arguments(Site.class, "{\"all_readings\": [{\"value\": 1}, {\"value\": -77,5}]}", "decimal comma",
-						"'all_readings[1]'"),
-				arguments(Site.class, "{\"last\": {\"value\": 77,5}}", "decimal comma", "'last'"),
+						"'all_readings[1].value'"),
+				arguments(Site.class, "{\"last\": {\"value\": 77,5}}", "decimal comma", "'last.value'"),
 				arguments(Site.class, "{\"byRoom\": {\"sesame\": {\"value\": 77,5}}}", "decimal comma",
-						"'byRoom[...]'"),
+						"'byRoom[...].value'"),
 				arguments(Site.class, "{\"byRoom\": {\"sesame\": {\"value\": \"77,5\"}}}", "valid double",
 						"'byRoom[...].value'"));
 	}

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.TokenStreamContext;
+import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.core.sym.PropertyNameMatcher;
 import tools.jackson.core.util.JsonParserDelegate;
 import tools.jackson.core.util.JsonParserSequence;
@@ -37,6 +38,9 @@ final class MemberParser extends JsonParserDelegate {
 	private @Nullable TokenStreamContext object;
 
 	private int position;
+
+	/** The index of the last member's property, or negative. */
+	private int last = MemberNames.UNKNOWN;
 
 	private boolean matched;
 
@@ -70,6 +74,13 @@ final class MemberParser extends JsonParserDelegate {
 		return this.unused && !this.matched && !this.names.needsNoMatch();
 	}
 
+	/** Jackson gives no path to an error behind a value, such as the comma in 21,5. */
+	void locate(StreamReadException failure, Class<?> type) {
+		if (failure.getPath().isEmpty() && this.last >= 0) {
+			failure.prependPath(type, this.names.properties.get(this.last));
+		}
+	}
+
 	@Override
 	public JsonToken nextToken() {
 		JsonToken token = this.delegate.nextToken();
@@ -100,6 +111,7 @@ final class MemberParser extends JsonParserDelegate {
 	/** Whether a member may fill a property of another name. Records any other member. */
 	private boolean isInexact(String member) {
 		int property = this.names.exact(member, this.position++);
+		this.last = property;
 		if (property == MemberNames.UNKNOWN) {
 			if (!this.names.similar(member).isEmpty()
 					&& this.context.getAttribute(PayloadJsonReader.Purpose.class) != PayloadJsonReader.Purpose.ALIAS) {

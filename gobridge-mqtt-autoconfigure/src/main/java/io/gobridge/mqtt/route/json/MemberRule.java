@@ -7,6 +7,7 @@ import io.gobridge.mqtt.route.payload.RefusedValueException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.BeanProperty;
 import tools.jackson.databind.DeserializationConfig;
@@ -104,6 +105,12 @@ final class MemberRule extends DelegatingDeserializer {
 		try {
 			return (merged != null) ? super.deserialize(source, context, merged)
 					: this._delegatee.deserialize(source, context);
+		}
+		catch (StreamReadException ex) {
+			if (members != null) {
+				members.locate(ex, handledType());
+			}
+			throw ex;
 		}
 		finally {
 			RuleContext.findings(context).unmatched = (members != null && members.end()) ? names : null;

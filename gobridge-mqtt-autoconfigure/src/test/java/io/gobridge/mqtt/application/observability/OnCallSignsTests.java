@@ -75,7 +75,7 @@ class OnCallSignsTests {
 		run((context) -> {
 			assertThat(log).contains("Session 'default', route 'readings': readings/+ at QoS 1");
 			assertShown(letter("readings/comma", "{\"value\": 21,5}"), "It could not be converted", "'value'",
-					"double");
+					"decimal comma");
 			assertShown(letter("readings/text", "{\"value\": \"21,5\"}"), "It could not be converted", "'value'",
 					"double");
 			assertShown(letter("readings/bare", "21,5"), "It could not be converted", "decimal comma", "Reading");

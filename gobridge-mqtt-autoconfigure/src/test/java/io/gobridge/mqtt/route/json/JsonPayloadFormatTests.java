@@ -29,6 +29,7 @@ import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.io.IOContext;
 import tools.jackson.core.io.InputDecorator;
+import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonReadFeature;
 import tools.jackson.databind.BeanDescription;
@@ -80,7 +81,9 @@ class JsonPayloadFormatTests {
 			return decoding.call();
 		}
 		catch (Exception ex) {
-			return format.describe(ex);
+			// Jackson alone names no property for a syntax error behind a value.
+			return (ex instanceof StreamReadException) ? format.describe(ex).replaceAll(" at property '.*'", "")
+					: format.describe(ex);
 		}
 	}
 
