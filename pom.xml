@@ -591,5 +591,33 @@
 				<compiler.lint>all,-deprecation,-removal</compiler.lint>
 			</properties>
 		</profile>
+		<profile>
+			<!-- Newer than any that Boot manages. It reads missing primitives differently. -->
+			<id>jackson-3.2</id>
+			<dependencyManagement>
+				<dependencies>
+					<dependency>
+						<groupId>com.fasterxml.jackson.core</groupId>
+						<artifactId>jackson-annotations</artifactId>
+						<version>2.22</version>
+					</dependency>
+					<dependency>
+						<groupId>tools.jackson.core</groupId>
+						<artifactId>jackson-core</artifactId>
+						<version>3.2.4</version>
+					</dependency>
+					<dependency>
+						<groupId>tools.jackson.core</groupId>
+						<artifactId>jackson-databind</artifactId>
+						<version>3.2.4</version>
+					</dependency>
+					<dependency>
+						<groupId>tools.jackson.dataformat</groupId>
+						<artifactId>jackson-dataformat-cbor</artifactId>
+						<version>3.2.4</version>
+					</dependency>
+				</dependencies>
+			</dependencyManagement>
+		</profile>
 	</profiles>
 </project>

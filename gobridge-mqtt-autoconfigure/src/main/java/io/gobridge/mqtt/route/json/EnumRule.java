@@ -1,118 +1,138 @@
 package io.gobridge.mqtt.route.json;
 
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import io.gobridge.mqtt.route.payload.TextRules;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import tools.jackson.databind.BeanProperty;
-import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ValueDeserializer;
-import tools.jackson.databind.cfg.CoercionAction;
-import tools.jackson.databind.cfg.CoercionInputShape;
 import tools.jackson.databind.cfg.EnumFeature;
-import tools.jackson.databind.deser.jdk.EnumDeserializer;
-import tools.jackson.databind.util.CompactStringObjectMap;
+import tools.jackson.databind.deser.std.DelegatingDeserializer;
+import tools.jackson.databind.node.StringNode;
+
+import org.springframework.util.ReflectionUtils;
 
 /**
- * Reads an enum constant in any letter case, and refuses a number that Jackson would take
+ * Reads an enum constant in any letter case, and refuses a number that Jackson has taken
  * for a position.
  */
-final class EnumRule extends EnumDeserializer {
+final class EnumRule extends DelegatingDeserializer {
 
-	private static final Pattern POSITION = Pattern.compile("0|[1-9]\\d{0,8}");
+	/** The constants by the names and codes that the application's mapper accepts. */
+	private final Map<String, Object> names;
 
 	private final boolean anyCase;
 
 	/** Whether the application has said how numbers are read. */
-	private boolean positions;
+	private final boolean positions;
 
-	EnumRule(EnumDeserializer jackson, DeserializationConfig config, Predicate<String> configured) {
-		super(jackson, config.isEnabled(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS), null, null);
-		this.anyCase = !configured.test("mapper.accept-case-insensitive-enums");
-		this.positions = configured.test("datatype.enum.fail-on-numbers-for-enums")
-				|| config.isEnabled(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
-				|| config.isEnabled(EnumFeature.WRITE_ENUMS_USING_INDEX);
+	private EnumRule(ValueDeserializer<?> deserializer, Map<String, Object> names, boolean anyCase, boolean positions) {
+		super(deserializer);
+		this.names = names;
+		this.anyCase = anyCase;
+		this.positions = positions;
 	}
 
-	private EnumRule(EnumRule base, boolean caseInsensitive, Boolean unknownAsDefault, Boolean unknownAsNull) {
-		super(base, caseInsensitive, unknownAsDefault, unknownAsNull);
-		this.anyCase = base.anyCase;
-		this.positions = base.positions;
+	static EnumRule around(ValueDeserializer<?> deserializer, ObjectMapper mapper, Predicate<String> configured) {
+		JsonFormat format = deserializer.handledType().getAnnotation(JsonFormat.class);
+		return new EnumRule(deserializer, names(deserializer.handledType(), mapper),
+				!configured.test("mapper.accept-case-insensitive-enums")
+						&& !mapper.isEnabled(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS),
+				configured.test("datatype.enum.fail-on-numbers-for-enums")
+						|| mapper.isEnabled(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+						|| mapper.isEnabled(EnumFeature.WRITE_ENUMS_USING_INDEX)
+						|| (format != null && format.shape().isNumeric()));
+	}
+
+	/**
+	 * Tries each likely name, since Jackson's own table is private and changes its form.
+	 */
+	private static Map<String, Object> names(Class<?> type, ObjectMapper mapper) {
+		ObjectReader strict = mapper.readerFor(type)
+			.with(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+			.without(DeserializationFeature.UNWRAP_ROOT_VALUE)
+			.withoutFeatures(EnumFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL,
+					EnumFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE);
+		Map<String, Object> names = new HashMap<>();
+		for (Object constant : type.getEnumConstants()) {
+			Field field = ReflectionUtils.findField(type, ((Enum<?>) constant).name());
+			JsonAlias alias = (field != null) ? field.getAnnotation(JsonAlias.class) : null;
+			List<Supplier<JsonNode>> likely = new ArrayList<>(List.of(() -> mapper.valueToTree(constant)));
+			Stream
+				.concat(Stream.of(((Enum<?>) constant).name(), constant.toString()),
+						(alias != null) ? Stream.of(alias.value()) : Stream.empty())
+				.forEach((name) -> likely.add(() -> StringNode.valueOf(name)));
+			for (Supplier<JsonNode> each : likely) {
+				try {
+					String name = each.get().asString();
+					if (strict.readValue(StringNode.valueOf(name)) == constant) {
+						names.put(name, constant);
+					}
+				}
+				catch (RuntimeException ex) {
+					// The mapper knows the constant by another name.
+				}
+			}
+		}
+		return names;
 	}
 
 	@Override
-	public EnumDeserializer withResolved(Boolean caseInsensitive, Boolean unknownAsDefault, Boolean unknownAsNull) {
-		return new EnumRule(this, caseInsensitive, unknownAsDefault, unknownAsNull);
+	protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> deserializer) {
+		return new EnumRule(deserializer, this.names, this.anyCase, this.positions);
 	}
 
 	@Override
 	public ValueDeserializer<?> createContextual(DeserializationContext context, @Nullable BeanProperty property) {
-		EnumRule contextual = (EnumRule) super.createContextual(context, property);
-		JsonFormat ofEnum = handledType().getAnnotation(JsonFormat.class);
-		contextual.positions |= findFormatOverrides(context, property, handledType()).getShape().isNumeric()
-				|| (ofEnum != null && ofEnum.shape().isNumeric());
-		return contextual;
+		return new EnumRule(super.createContextual(context, property).getDelegatee(), this.names, this.anyCase,
+				this.positions || findFormatOverrides(context, property, handledType()).getShape().isNumeric());
 	}
 
 	@Override
-	protected Object _fromString(JsonParser parser, DeserializationContext context, String text) {
-		Object exact = names(context).find(text);
-		return (exact != null) ? exact : inexact(parser, context, text);
+	public Object deserialize(JsonParser given, DeserializationContext context) {
+		JsonParser parser = MemberParser.unwrap(given);
+		boolean named = parser.hasToken(JsonToken.VALUE_STRING)
+				|| (!this.positions && parser.hasToken(JsonToken.VALUE_NUMBER_INT));
+		if (!named) {
+			return this._delegatee.deserialize(parser, context);
+		}
+		String name = parser.getString().trim();
+		Object exact = this.names.get(name);
+		return (exact != null) ? exact : inexact(parser, context, name);
 	}
 
-	private Object inexact(JsonParser parser, DeserializationContext context, String text) {
-		CompactStringObjectMap names = names(context);
-		String name = text.trim();
-		List<Object> similar = names.keys()
+	private Object inexact(JsonParser parser, DeserializationContext context, String name) {
+		List<Object> similar = this.names.keySet()
 			.stream()
-			.filter(name::equalsIgnoreCase)
-			.map(names::find)
+			.filter((known) -> this.anyCase && known.equalsIgnoreCase(name))
+			.map(this.names::get)
 			.distinct()
 			.toList();
-		if (this.anyCase && !this._caseInsensitive && names.find(name) == null && !similar.isEmpty()) {
-			if (similar.size() > 1) {
-				throw TextRules.ambiguousConstant(handledType());
-			}
-			return similar.get(0);
+		if (similar.size() > 1) {
+			throw TextRules.ambiguousConstant(handledType());
 		}
-		if (!this._isFromIntValue && names.find(name) == null && POSITION.matcher(name).matches()) {
-			refusePosition(Integer.parseInt(name));
-		}
-		return super._fromString(parser, context, text);
-	}
-
-	@Override
-	protected Object _fromInteger(JsonParser parser, DeserializationContext context, int index) {
-		if (!this.positions && context.findCoercionAction(logicalType(), handledType(),
-				CoercionInputShape.Integer) == CoercionAction.TryConvert) {
-			Object coded = names(context).find(Integer.toString(index));
-			if (coded != null) {
-				return coded;
-			}
-			refusePosition(index);
-		}
-		return super._fromInteger(parser, context, index);
-	}
-
-	private void refusePosition(int index) {
-		if (!this.positions && index >= 0 && index < this._enumsByIndex.length) {
+		Object value = similar.isEmpty() ? this._delegatee.deserialize(parser, context) : similar.get(0);
+		if (!this.positions && value instanceof Enum<?> constant && name.equals(Integer.toString(constant.ordinal()))) {
 			throw TextRules.ambiguousPosition(handledType());
 		}
-	}
-
-	/** The names that Jackson accepts, which it chooses in a private method. */
-	private CompactStringObjectMap names(DeserializationContext context) {
-		if (this._lookupByEnumNaming != null) {
-			return this._lookupByEnumNaming;
-		}
-		return (this._hasAsValueAnnotation || !context.isEnabled(EnumFeature.READ_ENUMS_USING_TO_STRING))
-				? this._lookupByName : this._lookupByToString;
+		return value;
 	}
 
 }

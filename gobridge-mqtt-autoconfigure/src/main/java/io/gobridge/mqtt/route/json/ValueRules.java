@@ -50,9 +50,12 @@ final class ValueRules extends ValueDeserializerModifier {
 
 	private static final long serialVersionUID = 1L;
 
+	private final transient ObjectMapper mapper;
+
 	private final transient Predicate<String> configured;
 
-	private ValueRules(Predicate<String> configured) {
+	private ValueRules(ObjectMapper mapper, Predicate<String> configured) {
+		this.mapper = mapper;
 		this.configured = configured;
 	}
 
@@ -70,7 +73,7 @@ final class ValueRules extends ValueDeserializerModifier {
 		// registered.
 		builder
 			.deserializerFactory(builder.deserializerFactory()
-				.withDeserializerModifier(new ValueRules(configured))
+				.withDeserializerModifier(new ValueRules(mapper, configured))
 				.withAdditionalDeserializers(new SimpleDeserializers(Map.of(OptionalInt.class,
 						new OptionalIntDeserializer(), OptionalLong.class, new OptionalLongDeserializer(),
 						OptionalDouble.class, new OptionalDoubleDeserializer()))));
@@ -126,7 +129,7 @@ final class ValueRules extends ValueDeserializerModifier {
 			return deserializer;
 		}
 		IgnoredAnnotations.checkDeserializers(config, description.get());
-		return new EnumRule((EnumDeserializer) deserializer, config, this.configured);
+		return EnumRule.around(deserializer, this.mapper, this.configured);
 	}
 
 	@Override
