@@ -26,10 +26,10 @@ final class HandWrittenBridge {
 
 	/** Takes Mosquitto's port, Kafka's address and the Kafka topic. */
 	public static void main(String[] args) throws InterruptedException {
-		KafkaProducer<String, byte[]> producer = new KafkaProducer<>(
-				Map.of("bootstrap.servers", args[1], "acks", "all", "enable.idempotence", true, "delivery.timeout.ms",
-						Integer.MAX_VALUE, "max.block.ms", Integer.MAX_VALUE),
-				new StringSerializer(), new ByteArraySerializer());
+		KafkaProducer<String, byte[]> producer = new KafkaProducer<>(Map.of("bootstrap.servers", args[1], "acks", "all",
+				"enable.idempotence", true, "max.in.flight.requests.per.connection", 1, "delivery.timeout.ms",
+				Integer.MAX_VALUE, "max.block.ms", Integer.MAX_VALUE), new StringSerializer(),
+				new ByteArraySerializer());
 		Mqtt5AsyncClient client = Mqtt5Client.builder()
 			.identifier("bridge")
 			.serverHost("127.0.0.1")
