@@ -33,31 +33,26 @@
 	</modules>
 
 	<properties>
-		<java.version>17</java.version>
+		<java.version>25</java.version>
 		<maven.compiler.release>${java.version}</maven.compiler.release>
 		<project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
 		<project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-		<spring-boot.version>4.0.7</spring-boot.version>
+		<spring-boot.version>4.2.1</spring-boot.version>
 		<paho.version>1.2.5</paho.version>
 		<hivemq-ce.version>2025.5</hivemq-ce.version>
-		<artemis-broker.version>2.55.0</artemis-broker.version>
-		<activemq-classic.version>6.3.3</activemq-classic.version>
+		<artemis-broker.version>2.58.0</artemis-broker.version>
+		<activemq-classic.version>6.4.1</activemq-classic.version>
 		<moquette.version>0.17</moquette.version>
 		<hivemq-mqtt-client.version>1.4.2</hivemq-mqtt-client.version>
-		<jspecify.version>1.0.0</jspecify.version>
-		<nullaway.version>0.14.3</nullaway.version>
-		<errorprone.version>2.42.0</errorprone.version>
-		<!-- The last version that runs on Java 17. -->
-		<checkstyle.version>12.3.1</checkstyle.version>
-		<archunit.version>1.5.0</archunit.version>
-		<kubernetes-model.version>7.5.2</kubernetes-model.version>
-		<jooq.version>3.19.35</jooq.version>
+		<jspecify.version>1.0.1</jspecify.version>
+		<nullaway.version>0.14.4</nullaway.version>
+		<errorprone.version>2.54.0</errorprone.version>
+		<checkstyle.version>14.6.0</checkstyle.version>
+		<archunit.version>1.5.1</archunit.version>
+		<kubernetes-model.version>8.0.0</kubernetes-model.version>
 		<jmh.version>1.37</jmh.version>
-		<spring-javaformat.version>0.0.47</spring-javaformat.version>
-		<kotlin-compiler.version>2.2.21</kotlin-compiler.version>
-		<compiler.lint>all</compiler.lint>
-		<!-- The virtual machine that runs the tests; by default the one that runs Maven. -->
-		<test.jvm>${java.home}/bin/java</test.jvm>
+		<spring-javaformat.version>0.0.48</spring-javaformat.version>
+		<kotlin-compiler.version>2.5.0</kotlin-compiler.version>
 		<test.jvm.args />
 		<!-- Verifying classes slows the start of each context. It finds references to missing classes, so "promises", "full" and the other Boot lines keep it. -->
 		<test.verification>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.verification>
@@ -239,17 +234,17 @@
 				<plugin>
 					<groupId>org.apache.maven.plugins</groupId>
 					<artifactId>maven-install-plugin</artifactId>
-					<version>3.1.4</version>
+					<version>3.2.0</version>
 				</plugin>
 				<plugin>
 					<groupId>org.apache.maven.plugins</groupId>
 					<artifactId>maven-deploy-plugin</artifactId>
-					<version>3.1.4</version>
+					<version>3.2.0</version>
 				</plugin>
 				<plugin>
 					<groupId>org.apache.maven.plugins</groupId>
 					<artifactId>maven-resources-plugin</artifactId>
-					<version>3.4.0</version>
+					<version>3.5.0</version>
 					<configuration>
 						<propertiesEncoding>UTF-8</propertiesEncoding>
 					</configuration>
@@ -257,14 +252,13 @@
 				<plugin>
 					<groupId>org.apache.maven.plugins</groupId>
 					<artifactId>maven-jar-plugin</artifactId>
-					<version>3.5.0</version>
+					<version>3.5.1</version>
 				</plugin>
 				<plugin>
 					<groupId>org.apache.maven.plugins</groupId>
 					<artifactId>maven-surefire-plugin</artifactId>
-					<version>3.5.6</version>
+					<version>3.7.0</version>
 					<configuration>
-						<jvm>${test.jvm}</jvm>
 						<forkCount>${test.forks}</forkCount>
 						<excludedGroups>${test.excluded}</excludedGroups>
 						<systemPropertyVariables>
@@ -273,7 +267,7 @@
 						<statelessTestsetInfoReporter>
 							<disable>${test.quiet}</disable>
 						</statelessTestsetInfoReporter>
-						<!-- On Java 24 and later Netty frees the buffers of Artemis's journal only if it may use Unsafe. -->
+						<!-- Netty frees the buffers of Artemis's journal only if it may use Unsafe. -->
 						<!-- What runs for seconds is not worth the second compiler, or a concurrent collector. -->
 						<!-- Fixtures format ports and expected texts with the default locale. -->
 						<argLine>-Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=128m -XX:+EnableDynamicAgentLoading -Dio.netty.noUnsafe=false -Duser.language=en -Duser.country=US ${test.verification} ${test.jvm.args}</argLine>
@@ -291,7 +285,7 @@
 				<plugin>
 					<groupId>org.apache.maven.plugins</groupId>
 					<artifactId>maven-compiler-plugin</artifactId>
-					<version>3.14.1</version>
+					<version>3.16.0</version>
 					<executions>
 						<execution>
 							<id>default-compile</id>
@@ -320,7 +314,7 @@
 						<parameters>true</parameters>
 						<showWarnings>true</showWarnings>
 						<compilerArgs>
-							<arg>-Xlint:${compiler.lint},-processing,-serial,-exports,-requires-automatic</arg>
+							<arg>-Xlint:all,-processing,-serial,-exports,-requires-automatic</arg>
 							<arg>-Werror</arg>
 						</compilerArgs>
 						<annotationProcessorPaths>
@@ -351,7 +345,7 @@
 					<!-- For "A fixed version" in docs/versions.md. -->
 					<groupId>org.codehaus.mojo</groupId>
 					<artifactId>versions-maven-plugin</artifactId>
-					<version>2.21.0</version>
+					<version>2.26.1</version>
 					<configuration>
 						<generateBackupPoms>false</generateBackupPoms>
 						<!-- So that the same commit and version give the same bytes. -->
@@ -379,6 +373,30 @@
 		</pluginManagement>
 		<plugins>
 			<plugin>
+				<groupId>org.apache.maven.plugins</groupId>
+				<artifactId>maven-enforcer-plugin</artifactId>
+				<version>3.8.0</version>
+				<!-- Once for the build, so that an older tool fails with a message that names it. -->
+				<inherited>false</inherited>
+				<executions>
+					<execution>
+						<goals>
+							<goal>enforce</goal>
+						</goals>
+						<configuration>
+							<rules>
+								<requireJavaVersion>
+									<version>${java.version}</version>
+								</requireJavaVersion>
+								<requireMavenVersion>
+									<version>3.10</version>
+								</requireMavenVersion>
+							</rules>
+						</configuration>
+					</execution>
+				</executions>
+			</plugin>
+			<plugin>
 				<groupId>io.spring.javaformat</groupId>
 				<artifactId>spring-javaformat-maven-plugin</artifactId>
 				<version>${spring-javaformat.version}</version>
@@ -395,7 +413,7 @@
 				<!-- Surefire counts skipped tests, but keeps the reasons in its reports. -->
 				<groupId>org.apache.maven.plugins</groupId>
 				<artifactId>maven-antrun-plugin</artifactId>
-				<version>3.1.0</version>
+				<version>3.2.0</version>
 				<executions>
 					<execution>
 						<id>print-skip-reasons</id>
@@ -437,7 +455,7 @@
 					<plugin>
 						<groupId>org.codehaus.mojo</groupId>
 						<artifactId>flatten-maven-plugin</artifactId>
-						<version>1.8.0</version>
+						<version>1.10.2</version>
 						<configuration>
 							<flattenMode>ossrh</flattenMode>
 							<updatePomFile>true</updatePomFile>
@@ -455,7 +473,7 @@
 					<plugin>
 						<groupId>org.apache.maven.plugins</groupId>
 						<artifactId>maven-source-plugin</artifactId>
-						<version>3.4.0</version>
+						<version>3.5.0</version>
 						<configuration>
 							<forceCreation>true</forceCreation>
 						</configuration>
@@ -573,48 +591,44 @@
 			</properties>
 		</profile>
 		<profile>
-			<!-- The same build on another Boot line: -Pboot-4.1 or -Pboot-4.2 -->
-			<id>boot-4.1</id>
+			<!-- For running the compiled tests on an older Boot line: -Pboot-4.0 or -Pboot-4.1 -->
+			<id>boot-4.0</id>
 			<properties>
-				<spring-boot.version>4.1.2</spring-boot.version>
+				<spring-boot.version>4.0.11</spring-boot.version>
 				<test.verification/>
 			</properties>
 		</profile>
 		<profile>
-			<id>boot-4.2</id>
+			<id>boot-4.1</id>
 			<properties>
-				<spring-boot.version>4.2.0</spring-boot.version>
+				<spring-boot.version>4.1.4</spring-boot.version>
 				<test.verification/>
-				<!-- An older compiler cannot read this Boot's Kotlin libraries. -->
-				<kotlin-compiler.version>2.4.21</kotlin-compiler.version>
-				<!-- It deprecates what has no successor in Boot 4.0, such as Spring Integration's Paho adapters. -->
-				<compiler.lint>all,-deprecation,-removal</compiler.lint>
 			</properties>
 		</profile>
 		<profile>
 			<!-- Newer than any that Boot manages. It reads missing primitives differently. -->
-			<id>jackson-3.2</id>
+			<id>jackson-3.3</id>
 			<dependencyManagement>
 				<dependencies>
 					<dependency>
 						<groupId>com.fasterxml.jackson.core</groupId>
 						<artifactId>jackson-annotations</artifactId>
-						<version>2.22</version>
+						<version>2.23</version>
 					</dependency>
 					<dependency>
 						<groupId>tools.jackson.core</groupId>
 						<artifactId>jackson-core</artifactId>
-						<version>3.2.4</version>
+						<version>3.3.1</version>
 					</dependency>
 					<dependency>
 						<groupId>tools.jackson.core</groupId>
 						<artifactId>jackson-databind</artifactId>
-						<version>3.2.4</version>
+						<version>3.3.1</version>
 					</dependency>
 					<dependency>
 						<groupId>tools.jackson.dataformat</groupId>
 						<artifactId>jackson-dataformat-cbor</artifactId>
-						<version>3.2.4</version>
+						<version>3.3.1</version>
 					</dependency>
 				</dependencies>
 			</dependencyManagement>

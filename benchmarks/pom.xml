@@ -17,8 +17,8 @@
 		<maven.install.skip>true</maven.install.skip>
 		<hivemq-mqtt-client.version>1.4.2</hivemq-mqtt-client.version>
 		<hdrhistogram.version>2.2.2</hdrhistogram.version>
-		<exec-maven-plugin.version>3.5.0</exec-maven-plugin.version>
-		<maven-dependency-plugin.version>3.8.1</maven-dependency-plugin.version>
+		<exec-maven-plugin.version>3.8.1</exec-maven-plugin.version>
+		<maven-dependency-plugin.version>3.11.0</maven-dependency-plugin.version>
 		<!-- Options of the side-by-side run, to be overridden with -D on the command line; see README.md. -->
 		<bench.direction>in</bench.direction>
 		<bench.contenders>all</bench.contenders>
@@ -150,7 +150,7 @@
 					<artifactId>exec-maven-plugin</artifactId>
 					<version>${exec-maven-plugin.version}</version>
 					<configuration>
-						<executable>${test.jvm}</executable>
+						<executable>${java.home}/bin/java</executable>
 					</configuration>
 				</plugin>
 			</plugins>

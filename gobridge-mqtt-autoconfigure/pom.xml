@@ -321,19 +321,19 @@
 		<dependency>
 			<groupId>io.github.resilience4j</groupId>
 			<artifactId>resilience4j-bulkhead</artifactId>
-			<version>2.3.0</version>
+			<version>2.4.0</version>
 			<scope>test</scope>
 		</dependency>
 		<dependency>
 			<groupId>io.github.resilience4j</groupId>
 			<artifactId>resilience4j-circuitbreaker</artifactId>
-			<version>2.3.0</version>
+			<version>2.4.0</version>
 			<scope>test</scope>
 		</dependency>
 		<dependency>
 			<groupId>io.github.resilience4j</groupId>
 			<artifactId>resilience4j-ratelimiter</artifactId>
-			<version>2.3.0</version>
+			<version>2.4.0</version>
 			<scope>test</scope>
 		</dependency>
 		<dependency>
@@ -375,6 +375,7 @@
 			<scope>test</scope>
 		</dependency>
 		<dependency>
+			<!-- The last of fastjson 1 itself: later versions only wrap fastjson 2. -->
 			<groupId>com.alibaba</groupId>
 			<artifactId>fastjson</artifactId>
 			<version>1.2.83</version>
@@ -383,20 +384,20 @@
 		<dependency>
 			<groupId>com.alibaba.fastjson2</groupId>
 			<artifactId>fastjson2</artifactId>
-			<version>2.0.60</version>
+			<version>2.0.67</version>
 			<scope>test</scope>
 		</dependency>
 		<!-- Annotations that retry a handler within its transaction. -->
 		<dependency>
 			<groupId>io.github.resilience4j</groupId>
 			<artifactId>resilience4j-annotations</artifactId>
-			<version>2.3.0</version>
+			<version>2.4.0</version>
 			<scope>test</scope>
 		</dependency>
 		<dependency>
 			<groupId>org.springframework.retry</groupId>
 			<artifactId>spring-retry</artifactId>
-			<version>2.0.12</version>
+			<version>2.0.13</version>
 			<scope>test</scope>
 		</dependency>
 		<!-- For the recipes of the documentation. RecipeModules keeps them out of other tests. -->
@@ -416,10 +417,8 @@
 			<scope>test</scope>
 		</dependency>
 		<dependency>
-			<!-- Later versions of Spring Boot manage one that needs Java 21. -->
 			<groupId>org.jooq</groupId>
 			<artifactId>jooq</artifactId>
-			<version>${jooq.version}</version>
 			<scope>test</scope>
 		</dependency>
 		<dependency>
@@ -467,6 +466,9 @@
 	</dependencies>
 
 	<build>
+		<filters>
+			<filter>${project.build.directory}/commit.properties</filter>
+		</filters>
 		<resources>
 			<resource>
 				<directory>src/main/resources</directory>
@@ -489,7 +491,6 @@
 							<goal>run</goal>
 						</goals>
 						<configuration>
-							<exportAntProperties>true</exportAntProperties>
 							<target xmlns:if="ant:if">
 								<available property="commit.available" file="${project.basedir}/../.git" />
 								<macrodef name="commit">
@@ -506,6 +507,7 @@
 								</macrodef>
 								<commit property="commit.id" format="%H" />
 								<commit property="commit.date" format="%cd" />
+								<echo file="${project.build.directory}/commit.properties" message="commit.id=${commit.id}${line.separator}commit.date=${commit.date}" />
 							</target>
 						</configuration>
 					</execution>

@@ -18,7 +18,7 @@ body:
     id: versions
     attributes:
       label: Versions
-      placeholder: GoBridge MQTT 0.1.0, Spring Boot 4.0.7, Java 17, Mosquitto 2.0.11
+      placeholder: GoBridge MQTT 0.1.0, Spring Boot 4.2.1, Java 25, Mosquitto 2.0.11
     validations:
       required: true
   - type: textarea

@@ -21,7 +21,13 @@ jobs:
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-      # Installs the JDK, Maven and the servers that it needs.
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl unzip
+      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
+        with:
+          distribution: temurin
+          java-version: 25
+      - run: ./mvnw -B -version | sed -n 's#^Maven home. \(.*\)#\1/bin#p' >>"$GITHUB_PATH"
+      # Installs the servers that it needs.
       - run: bash .ci/run
   quick-tests:
     strategy:
@@ -35,6 +41,6 @@ jobs:
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
-      - run: mvn -B verify
+      - run: ./mvnw -B verify

@@ -67,7 +67,7 @@ final class Drain implements AutoCloseable {
 
 	/** The thread whose CPU time and allocation are the server's and not the client's. */
 	long threadId() {
-		return this.thread.getId();
+		return this.thread.threadId();
 	}
 
 	/** How many messages have come so far, on all connections. */

@@ -14,6 +14,7 @@ import org.springframework.util.FileSystemUtils;
  * The benchmark from Mosquitto to PostgreSQL. It starts both servers, and prints its
  * results as Markdown. The options are described in {@code README.md}.
  */
+@SuppressWarnings("removal")
 final class EndToEnd {
 
 	private EndToEnd() {

@@ -71,7 +71,7 @@ final class Firehose implements AutoCloseable {
 
 	/** The thread whose CPU time and allocation are the server's and not the client's. */
 	long threadId() {
-		return this.thread.getId();
+		return this.thread.threadId();
 	}
 
 	/**

@@ -25,6 +25,7 @@ import org.springframework.integration.mqtt.inbound.Mqttv5PahoMessageDrivenChann
  * one run of each before the second run of any, so that a disturbance of the machine does
  * not hit one of them alone. The options are described in {@code README.md}.
  */
+@SuppressWarnings("removal")
 final class SideBySide {
 
 	private final Options options;

@@ -19,6 +19,7 @@ import org.springframework.messaging.MessageHandler;
  * default: payload as bytes, headers mapped, a direct channel behind it whose subscriber
  * is the handler.
  */
+@SuppressWarnings("removal")
 final class SpringIntegrationContender implements Contender {
 
 	private static final long STOP_TIMEOUT_MILLIS = 200;

@@ -23,6 +23,7 @@ import org.springframework.integration.mqtt.inbound.Mqttv5PahoMessageDrivenChann
  * The same adapter of Spring Integration, with a session of this project as its client
  * manager and nothing else changed.
  */
+@SuppressWarnings("removal")
 final class SpringIntegrationOverSessionContender implements Contender {
 
 	private final SpringIntegrationContender.Acknowledging acknowledging;

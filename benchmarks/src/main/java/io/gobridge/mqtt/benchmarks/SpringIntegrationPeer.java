@@ -29,6 +29,7 @@ import org.springframework.messaging.Message;
 @Configuration(proxyBeanMethods = false)
 @Profile("spring-integration")
 @EnableIntegration
+@SuppressWarnings("removal")
 final class SpringIntegrationPeer {
 
 	@Bean

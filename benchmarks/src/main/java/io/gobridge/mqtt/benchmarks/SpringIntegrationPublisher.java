@@ -13,6 +13,7 @@ import org.springframework.messaging.support.GenericMessage;
  * Spring Integration's message handler for MQTT 5 with topic and QoS of its own, called
  * with a message whose payload is the bytes.
  */
+@SuppressWarnings("removal")
 final class SpringIntegrationPublisher implements Publisher {
 
 	private static final int STOP_TIMEOUT_MILLIS = 5000;

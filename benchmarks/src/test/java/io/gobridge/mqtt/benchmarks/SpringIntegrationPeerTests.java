@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Tests for {@link SpringIntegrationPeer}.
  */
+@SuppressWarnings("removal")
 class SpringIntegrationPeerTests {
 
 	@Test

@@ -25,6 +25,7 @@ import org.springframework.integration.mqtt.core.ClientManager;
 @ConditionalOnClass({ ClientManager.class, IMqttAsyncClient.class })
 @ConditionalOnBean(SessionEngines.class)
 @ImportRuntimeHints(SessionClientHints.class)
+@SuppressWarnings("removal") // Applications still use the Paho adapters.
 public final class MqttIntegrationAutoConfiguration {
 
 	MqttIntegrationAutoConfiguration() {

@@ -38,6 +38,7 @@ import org.springframework.util.Assert;
  * Excluded from ahead-of-time processing: the sessions depend on the configuration that
  * the application is started with, so this has to run at startup.
  */
+@SuppressWarnings("removal") // Applications still use the Paho adapters.
 final class SessionBeans implements BeanDefinitionRegistryPostProcessor, EnvironmentAware {
 
 	static final String NAMES = "mqttSessionNames";

@@ -17,6 +17,7 @@ import org.springframework.messaging.MessageHeaders;
  * The headers of a message created from a delivery, with the names of Spring
  * Integration's adapter for MQTT 5 and those of {@link MqttMessageHeaders}.
  */
+@SuppressWarnings("removal") // Applications still use the Paho adapters.
 final class DeliveryHeaders {
 
 	/**

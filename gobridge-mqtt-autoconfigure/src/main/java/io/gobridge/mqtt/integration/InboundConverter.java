@@ -18,6 +18,7 @@ import org.springframework.messaging.converter.SmartMessageConverter;
  * unreadable. The exception's type alone cannot tell them from failures of the flow,
  * which are retried.
  */
+@SuppressWarnings("removal") // Applications still use the Paho adapters.
 record InboundConverter(SmartMessageConverter delegate, Class<?> payloadType) implements SmartMessageConverter {
 
 	/** Wraps the converter of an initialized adapter, unless it is wrapped already. */

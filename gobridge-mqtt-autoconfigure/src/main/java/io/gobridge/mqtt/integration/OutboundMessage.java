@@ -26,6 +26,7 @@ import org.springframework.util.PatternMatchUtils;
  * Determines the topic and options of a message: from its headers, with the names of
  * Spring Integration's handler for MQTT 5, from expressions, or from the defaults.
  */
+@SuppressWarnings("removal") // Applications still use the Paho adapters.
 final class OutboundMessage {
 
 	private final @Nullable String defaultTopic;

@@ -11,6 +11,7 @@ import org.springframework.integration.mqtt.inbound.Mqttv5PahoMessageDrivenChann
 /**
  * What a native image needs to know about the client of a session.
  */
+@SuppressWarnings("removal") // Applications still use the Paho adapters.
 public final class SessionClientHints implements RuntimeHintsRegistrar {
 
 	@Override

@@ -66,7 +66,7 @@ public final class ApplicationThreads implements SmartInitializingSingleton {
 		return this.lanes.executor(prefix(session, "lane"), Thread.currentThread().getContextClassLoader());
 	}
 
-	/** Returns virtual threads for a session's lanes. Needs Java 21. */
+	/** Returns virtual threads for a session's lanes. */
 	public Executor virtualLanes(String session) {
 		Executor virtual = Threads.virtual(prefix(session, "lane"));
 		// A virtual thread inherits the thread-local values of the thread that starts it,

@@ -93,7 +93,7 @@ public final class Threads {
 		}
 	}
 
-	/** Returns an executor that starts a virtual thread for each task. Needs Java 21. */
+	/** Returns an executor that starts a virtual thread for each task. */
 	static Executor virtual(String prefix) {
 		return retrying(new VirtualThreadTaskExecutor(prefix));
 	}

@@ -22,6 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * The sessions as client managers, without a broker.
  */
+@SuppressWarnings("removal")
 class MqttIntegrationAutoConfigurationTests {
 
 	private final ApplicationContextRunner contextRunner = TestApplication

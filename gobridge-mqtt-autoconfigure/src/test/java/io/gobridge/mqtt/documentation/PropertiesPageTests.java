@@ -2,6 +2,7 @@ package io.gobridge.mqtt.documentation;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
 import java.net.URL;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -109,7 +110,9 @@ class PropertiesPageTests {
 	 */
 	private static JsonNode metadata() throws IOException {
 		URL classes = RunsOn.class.getProtectionDomain().getCodeSource().getLocation();
-		try (InputStream file = new URL(classes, "META-INF/spring-configuration-metadata.json").openStream()) {
+		try (InputStream file = URI.create(classes + "META-INF/spring-configuration-metadata.json")
+			.toURL()
+			.openStream()) {
 			return JsonMapper.builder().build().readTree(file);
 		}
 	}

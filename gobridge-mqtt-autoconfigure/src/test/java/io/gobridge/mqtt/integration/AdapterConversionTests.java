@@ -39,6 +39,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
  */
 @EnabledIfMosquitto
 @ExtendWith(OutputCaptureExtension.class)
+@SuppressWarnings("removal")
 class AdapterConversionTests {
 
 	private final AtomicInteger conversions = new AtomicInteger();

@@ -67,6 +67,7 @@ import static org.mockito.Mockito.verifyNoInteractions;
 @Timeout(120)
 @EnabledIfMosquitto
 @Tag("slow")
+@SuppressWarnings("removal")
 class AsyncFlowFailureTests {
 
 	/**

@@ -91,6 +91,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  * nothing in them knows this project.
  */
 @Timeout(300)
+@SuppressWarnings("removal")
 abstract class ClientManagerContractTests {
 
 	private static int clients;

@@ -43,6 +43,7 @@ import static org.awaitility.Awaitility.await;
 @Timeout(300)
 @EnabledIfMosquitto
 @Tag("slow")
+@SuppressWarnings("removal")
 class ConnectionFailedEventTests {
 
 	private final Listener listener = new Listener();

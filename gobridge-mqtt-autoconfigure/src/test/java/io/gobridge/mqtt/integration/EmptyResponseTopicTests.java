@@ -36,6 +36,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** An empty Response Topic counts as none. */
+@SuppressWarnings("removal")
 class EmptyResponseTopicTests {
 
 	@ParameterizedTest

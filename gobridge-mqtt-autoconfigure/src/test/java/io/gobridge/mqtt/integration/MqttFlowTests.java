@@ -75,6 +75,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 @Timeout(300)
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
+@SuppressWarnings("removal")
 class MqttFlowTests {
 
 	private static HiveMqBroker broker;

@@ -42,6 +42,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  * What becomes of a message that is to be published, without a broker.
  */
 @ExtendWith(OutputCaptureExtension.class)
+@SuppressWarnings("removal")
 class MqttTemplateMessageHandlerTests {
 
 	private final Published published = new Published();

@@ -37,6 +37,7 @@ import static org.awaitility.Awaitility.await;
  */
 @Timeout(120)
 @Tag("slow")
+@SuppressWarnings("removal")
 class SubscribeBeforePublishTests {
 
 	@TempDir

@@ -27,7 +27,6 @@ class InheritedValuesTests extends SiteFixture {
 		this.tenant.remove();
 	}
 
-	/** Java 17 ignores the request for virtual threads. */
 	@ParameterizedTest
 	@CsvSource({ "resilient,false", "replicated,true" })
 	void applicationCodeSeesTheValuesOfTheThreadThatStartedItsApplication(String preset, boolean virtual) {

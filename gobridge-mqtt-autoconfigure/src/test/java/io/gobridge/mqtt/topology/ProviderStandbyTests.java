@@ -44,6 +44,7 @@ import static org.awaitility.Awaitility.await;
  */
 @EnabledIfMosquitto
 @Tag("slow")
+@SuppressWarnings("removal")
 class ProviderStandbyTests extends ProviderFixture {
 
 	private static final String WARNING = "change only this instance";

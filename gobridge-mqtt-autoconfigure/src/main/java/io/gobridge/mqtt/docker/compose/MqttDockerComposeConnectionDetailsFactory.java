@@ -16,6 +16,7 @@ import org.springframework.boot.ssl.SslBundle;
  * or by the label {@code org.springframework.boot.service-connection} with the name of
  * such an image or {@code mqtt}.
  */
+@SuppressWarnings("removal") // Boot 4.0 has no successor of ConnectionPorts.get.
 final class MqttDockerComposeConnectionDetailsFactory
 		extends DockerComposeConnectionDetailsFactory<MqttConnectionDetails> {
 

@@ -91,7 +91,10 @@ class TraceTests {
 	 */
 	private void run(boolean tracer, Consumer<ScriptedConnection> assertions) {
 		ObservationRegistry registry = ObservationRegistry.create();
-		registry.observationConfig().observationHandler(new DefaultMeterObservationHandler(this.meters));
+		registry.observationConfig()
+			.observationHandler(DefaultMeterObservationHandler.builder(this.meters)
+				.includeActiveObservationLongTaskTimer(true)
+				.build());
 		if (tracer) {
 			registry.observationConfig().observationHandler(new Receiving()).observationHandler(new Sending());
 		}

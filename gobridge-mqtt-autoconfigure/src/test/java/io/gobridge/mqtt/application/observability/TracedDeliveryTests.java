@@ -45,8 +45,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.MDC;
@@ -106,7 +104,6 @@ class TracedDeliveryTests {
 	}
 
 	@Test
-	@EnabledForJreRange(min = JRE.JAVA_21)
 	void whatAFutureOfAHandlerOnAVirtualThreadPublishesIsAPartOfItsTrace() {
 		run(this.runner.withPropertyValues("spring.threads.virtual.enabled=true"),
 				(context, connection) -> futures(context, connection));

@@ -52,6 +52,7 @@ import static org.awaitility.Awaitility.await;
 /** No call can change the bytes that another call or a store gets. */
 @EnabledIfMosquitto
 @Tag("slow")
+@SuppressWarnings("removal")
 class ChangedPayloadTests {
 
 	private static final String ORIGINAL = "original";

@@ -35,6 +35,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Which routes {@code max-busy-lanes} limits. Each handler hangs until the test ends. */
 @EnabledIfMosquitto
+@SuppressWarnings("removal")
 class MaxBusyLanesTests extends PanelFixture {
 
 	private final CompletableFuture<Void> release = new CompletableFuture<>();

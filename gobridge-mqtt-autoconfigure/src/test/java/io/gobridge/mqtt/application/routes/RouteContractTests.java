@@ -86,6 +86,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 @ParameterizedClass(name = "{0}")
 @EnumSource(RouteContractTests.Source.class)
 @Tag("slow")
+@SuppressWarnings("removal")
 class RouteContractTests {
 
 	private static final int RECEIVE_MAXIMUM = 192;

@@ -163,7 +163,13 @@ class MqttDockerComposeConnectionDetailsFactoryTests {
 			return new ConnectionPorts() {
 
 				@Override
+				@SuppressWarnings("removal")
 				public int get(int containerPort) {
+					return getTcp(containerPort);
+				}
+
+				@Override
+				public int get(int containerPort, @Nullable String protocol) {
 					Assert.state(containerPort == 1883 && Service.this.port != 0, "No host port mapping found");
 					return Service.this.port;
 				}

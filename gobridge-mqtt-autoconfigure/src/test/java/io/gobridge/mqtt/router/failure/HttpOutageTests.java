@@ -44,6 +44,7 @@ class HttpOutageTests {
 
 	@ParameterizedTest
 	@CsvSource({ "429,true", "502,true", "503,true", "504,true", "400,false", "404,false", "500,false", "501,false" })
+	@SuppressWarnings("removal")
 	void onlyARefusalCountsAndOnlyWithTheKey(int status, boolean outage) {
 		String url = "http://127.0.0.1:" + server.getAddress().getPort() + "/" + status + "?token=a-secret";
 		RestClient rest = RestClient.builder().requestFactory(new SimpleClientHttpRequestFactory()).build();

@@ -48,6 +48,7 @@ import org.springframework.core.convert.support.DefaultConversionService;
 /**
  * A router that is stepped: lanes and timers run only when the test lets them.
  */
+@SuppressWarnings("this-escape")
 public abstract class RouterFixture {
 
 	public static final Duration GRACE = Duration.ofSeconds(30);

@@ -17,8 +17,6 @@ import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.runtime.ApplicationThreads;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -112,7 +110,6 @@ class RouteTests {
 	}
 
 	@Test
-	@EnabledForJreRange(min = JRE.JAVA_21)
 	void runsLanesOnVirtualThreads() {
 		Route route = route("a", 1, new LaneSettings(new ApplicationThreads().virtualLanes("v"), 10, 10, 1));
 		StringBuffer name = new StringBuffer();

@@ -17,9 +17,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.introspect.Annotated;
-import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import io.fabric8.kubernetes.api.model.Capabilities;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -38,6 +35,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -59,15 +60,17 @@ class KubernetesManifestsTests {
 	private static final Pattern CONTAINERS = Pattern.compile("\\b(containers|initContainers):");
 
 	/** The model collects what it does not know; without that place it refuses it. */
-	private static final ObjectMapper STRICT = new ObjectMapper()
-		.setAnnotationIntrospector(new JacksonAnnotationIntrospector() {
+	private static final JsonMapper STRICT = JsonMapper.builder()
+		.enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+		.annotationIntrospector(new JacksonAnnotationIntrospector() {
 
 			@Override
-			public Boolean hasAnySetter(Annotated annotated) {
+			public Boolean hasAnySetter(MapperConfig<?> config, Annotated annotated) {
 				return false;
 			}
 
-		});
+		})
+		.build();
 
 	@ParameterizedTest
 	@ValueSource(strings = { "stateful-set.yaml", "deployment.yaml", "surge.yaml" })

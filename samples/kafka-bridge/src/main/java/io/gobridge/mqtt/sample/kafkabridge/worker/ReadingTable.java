@@ -57,13 +57,10 @@ class ReadingTable {
 	void insert(List<ConsumerRecord<String, byte[]>> records) {
 		ConnectionCallback<String> product = (connection) -> connection.getMetaData().getDatabaseProductName();
 		String sql = "H2".equals(this.jdbc.execute(product)) ? H2_INSERT : INSERT;
-		this.jdbc.batchUpdate(sql, records, records.size(), (statement, record) -> {
+		this.jdbc.batchUpdate(sql, records.stream().map((record) -> {
 			Reading reading = read(record);
-			statement.setString(1, record.key());
-			statement.setLong(2, reading.number());
-			statement.setDouble(3, reading.celsius());
-			statement.setString(4, this.worker);
-		});
+			return new Object[] { record.key(), reading.number(), reading.celsius(), this.worker };
+		}).toList());
 	}
 
 	private Reading read(ConsumerRecord<String, byte[]> record) {
