@@ -62,7 +62,7 @@ import org.springframework.messaging.MessagingException;
  * session opens and closes, so this lifecycle has nothing to start or stop. Unsupported
  * methods throw an {@link UnsupportedOperationException} that names them.
  */
-@SuppressWarnings("removal") // Applications still use the Paho adapters.
+@SuppressWarnings("removal")
 public final class MqttSessionClientManager implements ClientManager<IMqttAsyncClient, MqttConnectionOptions>,
 		ApplicationListener<MqttSessionConnectedEvent>, BeanFactoryAware, ApplicationContextAware {
 

@@ -6,8 +6,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A reentrant lock that runs a critical section. Unlike a monitor, it lets a virtual
- * thread leave its carrier while it blocks.
+ * A reentrant lock that runs a critical section.
  */
 @SuppressWarnings("serial")
 public final class Mutex extends ReentrantLock {

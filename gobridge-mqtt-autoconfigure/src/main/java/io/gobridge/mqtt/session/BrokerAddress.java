@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 
 /**
  * The address of a broker, taken apart. Parsed here rather than by Paho, whose parser
- * fails on a host name with an underscore (on Java 17 it may not patch {@link URI} by
- * reflection) and on a TLS address with an IPv6 literal.
+ * fails on a host name with an underscore (it may not patch {@link URI} by reflection)
+ * and on a TLS address with an IPv6 literal.
  *
  * @param tls whether the socket is wrapped in TLS
  * @param webSocket whether MQTT is carried in WebSocket frames

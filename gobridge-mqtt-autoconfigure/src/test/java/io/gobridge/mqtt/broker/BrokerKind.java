@@ -41,7 +41,7 @@ public enum BrokerKind {
 
 	HIVEMQ("HiveMQ CE 2025.5", 5, () -> true, HiveMqBroker::process, CONFIRMS_ANY_UNSUBSCRIBE),
 
-	ARTEMIS("Artemis 2.55.0", 5, () -> true, ArtemisBroker::process, COPY_FOR_EACH_FILTER, ALL_IDENTIFIERS_ON_EACH_COPY,
+	ARTEMIS("Artemis 2.58.0", 5, () -> true, ArtemisBroker::process, COPY_FOR_EACH_FILTER, ALL_IDENTIFIERS_ON_EACH_COPY,
 			NO_DUP, NEW_PACKET_IDENTIFIER, OUT_OF_ORDER, WILL_WAITS_FOR_THE_SESSION),
 
 	EMQX("EMQX 5.8.6", 5, EmqxBroker::available, EmqxBroker::run),
@@ -55,7 +55,7 @@ public enum BrokerKind {
 	RABBITMQ("RabbitMQ 3.10.8", 4, RabbitMqBroker::available, RabbitMqBroker::run, GRANTS_QOS_1,
 			NO_RETAINED_FOR_WILDCARDS, REWRITES_DOTS),
 
-	ACTIVEMQ("ActiveMQ Classic 6.3.3", 4, ActiveMqBroker::available, ActiveMqBroker::run, COPY_FOR_EACH_FILTER,
+	ACTIVEMQ("ActiveMQ Classic 6.4.1", 4, ActiveMqBroker::available, ActiveMqBroker::run, COPY_FOR_EACH_FILTER,
 			HIDES_THE_SESSION),
 
 	MOQUETTE("Moquette 0.17", 4, MoquetteBroker::available, MoquetteBroker::run, CONFIRMS_BEFORE_IT_WRITES,

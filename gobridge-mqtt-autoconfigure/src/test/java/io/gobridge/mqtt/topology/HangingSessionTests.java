@@ -93,7 +93,10 @@ class HangingSessionTests extends SiteFixture {
 		await().atMost(PATIENCE).until(() -> heard.contains(HEALTHY));
 	}
 
-	/** Java 17 has no pluggable resolver. The mock affects only the attempt's thread. */
+	/**
+	 * A pluggable resolver would serve all tests. The mock affects only the attempt's
+	 * thread.
+	 */
 	@Test
 	void hangingNameLookupsDelayNoOtherSession() {
 		assertAnotherSessionWorks(inAttempts((session, options) -> mockStatic(InetAddress.class, (call) -> {

@@ -32,16 +32,6 @@ final class Inflation {
 	/** The heap for a payload, its buffers and its converted value, in its own size. */
 	private static final int COPIES = 4;
 
-	private static final int CHUNK = 8 << 10;
-
-	/**
-	 * A chunk of input and one of output. An {@link Inflater} holds up garbage collection
-	 * while it works on arrays, so on Java 17 busy lanes would make large allocations
-	 * fail.
-	 */
-	private static final ThreadLocal<ByteBuffer> CHUNKS = ThreadLocal
-		.withInitial(() -> ByteBuffer.allocateDirect(2 * CHUNK));
-
 	private final ByteBuffer input;
 
 	private final int limit;
@@ -73,8 +63,9 @@ final class Inflation {
 		if (!first.counting) {
 			return first.result();
 		}
+		first.output = new byte[0];
 		Overdraft.CONVERSIONS.hold((long) COPIES * first.size);
-		Inflation whole = new Inflation(payload, limit, remedies, first.size);
+		Inflation whole = new Inflation(payload, limit, remedies, first.size + 1L);
 		whole.run(encoding);
 		return whole.result();
 	}
@@ -89,7 +80,7 @@ final class Inflation {
 	}
 
 	private byte[] result() {
-		return (this.size == this.output.length) ? this.output : Arrays.copyOf(this.output, this.size);
+		return Arrays.copyOf(this.output, this.size);
 	}
 
 	static boolean isGzip(byte[] payload) {
@@ -192,45 +183,36 @@ final class Inflation {
 	}
 
 	private void inflate(Inflater inflater) throws DataFormatException {
-		ByteBuffer in = CHUNKS.get().slice(0, CHUNK);
-		ByteBuffer out = CHUNKS.get().slice(CHUNK, CHUNK);
+		inflater.setInput(this.input);
 		while (!inflater.finished()) {
-			if (inflater.needsInput()) {
-				int length = Math.min(CHUNK, this.input.remaining());
-				inflater.setInput(in.clear().put(0, this.input, this.input.position(), length).limit(length));
-				skip(length);
+			if (this.size == this.output.length && !this.counting) {
+				this.counting = this.size >= Overdraft.SMALL;
+				if (!this.counting) {
+					this.output = Arrays.copyOf(this.output, capacity(Math.min(2L * this.size, Overdraft.SMALL)));
+				}
 			}
-			int inflated = inflater.inflate(out.clear());
-			append(out.flip());
+			int from = this.counting ? 0 : this.size;
+			int inflated = inflater.inflate(this.output, from, this.output.length - from);
+			this.size += inflated;
+			if (this.size > this.limit) {
+				throw new UnreadablePayloadException(
+						"The payload inflates to more than " + this.limit + " bytes. " + this.remedies.tooLarge());
+			}
 			if (inflater.needsDictionary()) {
 				throw new DataFormatException("needs a preset dictionary");
 			}
-			if (inflated == 0 && !inflater.finished() && inflater.needsInput() && !this.input.hasRemaining()) {
+			if (inflated == 0 && !inflater.finished() && inflater.needsInput()) {
 				throw new BufferUnderflowException();
 			}
 		}
-		this.input.position(this.input.position() - inflater.getRemaining());
 	}
 
-	private void append(ByteBuffer chunk) {
-		int from = this.size;
-		this.size += chunk.remaining();
-		if (this.size > this.limit) {
-			throw new UnreadablePayloadException(
-					"The payload inflates to more than " + this.limit + " bytes. " + this.remedies.tooLarge());
-		}
-		if (this.size > this.output.length) {
-			this.counting = this.size > Overdraft.SMALL;
-			this.output = Arrays.copyOf(this.output,
-					this.counting ? 0 : capacity(Math.min(2L * this.size, Overdraft.SMALL)));
-		}
-		if (!this.counting) {
-			chunk.get(this.output, from, chunk.remaining());
-		}
-	}
-
+	/**
+	 * Caps the buffer size at one byte above the limit, which is enough to detect that
+	 * the limit is exceeded.
+	 */
 	private int capacity(long wanted) {
-		return (int) Math.min(wanted, this.limit);
+		return (int) Math.min(wanted, this.limit + 1L);
 	}
 
 	private void checkTrailer(int start) throws DataFormatException {

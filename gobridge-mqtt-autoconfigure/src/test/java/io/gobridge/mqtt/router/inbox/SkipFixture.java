@@ -25,9 +25,9 @@ import static org.awaitility.Awaitility.await;
 
 /**
  * Base class for tests of a skip, by which an operator makes a dead letter of one waiting
- * or hanging message. Handlers run on real threads, virtual ones from Java 21 on. The
- * clock stands still unless a test advances it, so only a skip ends a wait. The messages
- * of a test have the ids 1, 2, 3 and so on.
+ * or hanging message. Handlers run on virtual threads. The clock stands still unless a
+ * test advances it, so only a skip ends a wait. The messages of a test have the ids 1, 2,
+ * 3 and so on.
  */
 abstract class SkipFixture extends InboxRouterFixture {
 
@@ -42,8 +42,7 @@ abstract class SkipFixture extends InboxRouterFixture {
 
 	@BeforeEach
 	void useThreads() {
-		this.executor = (Runtime.version().feature() >= 21) ? new ApplicationThreads().virtualLanes("test")
-				: new ApplicationThreads().lanes("test");
+		this.executor = new ApplicationThreads().virtualLanes("test");
 		this.retryInterval = Duration.ofHours(1);
 		this.deadLetters = DeadLetterStores.writingWith((letter) -> {
 			this.letters.add(letter);

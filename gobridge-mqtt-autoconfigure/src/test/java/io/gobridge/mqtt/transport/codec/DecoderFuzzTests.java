@@ -129,7 +129,7 @@ class DecoderFuzzTests {
 			reader.read(packet);
 		}
 		catch (MalformedPacketException ex) {
-			assertThat(ex.reasonCode()).isPositive();
+			// The caller checks the refusal. An assertion here would allocate too.
 		}
 		return THREADS.getCurrentThreadAllocatedBytes() - before;
 	}

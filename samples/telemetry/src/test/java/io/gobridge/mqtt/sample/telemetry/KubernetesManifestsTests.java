@@ -37,12 +37,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
  * The manifests of the documentation have only what Kubernetes knows, and only properties
@@ -139,7 +140,7 @@ class KubernetesManifestsTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "replica: 3", "replicas: many", "template: {spec: {gracePeriod: 60}}" })
 	void whatKubernetesDoesNotKnowIsRefused(String field) {
-		assertThatIllegalArgumentException()
+		assertThatExceptionOfType(MismatchedInputException.class)
 			.isThrownBy(() -> parse("{apiVersion: apps/v1, kind: Deployment, spec: {%s}}".formatted(field)));
 	}
 
