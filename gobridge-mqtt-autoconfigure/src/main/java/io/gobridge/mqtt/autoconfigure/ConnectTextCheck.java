@@ -4,7 +4,6 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-import io.gobridge.mqtt.runtime.Garbling;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.MqttCredentials;
 import io.gobridge.mqtt.session.MqttCredentialsProvider;
@@ -18,10 +17,9 @@ import org.springframework.util.StringUtils;
 
 /**
  * Checks credentials and client identifiers for control characters, such as the line feed
- * that {@code echo} appends to a secret, and for any {@link Garbling}. A faulty value is
- * refused if it cannot be sent at all. If a broker might accept it, it causes one warning
- * instead. Errors and warnings name the character, but never quote the value.
- * Thread-safe.
+ * that {@code echo} appends to a secret. A faulty value is refused if it cannot be sent
+ * at all. If a broker might accept it, it causes one warning instead. Errors and warnings
+ * name the character, but never quote the value. Thread-safe.
  */
 final class ConnectTextCheck {
 
@@ -94,12 +92,11 @@ final class ConnectTextCheck {
 	 * @throws InvalidSettingException if it cannot be sent
 	 */
 	void checkText(String key, @Nullable String value) {
-		Finding finding = diagnose(value, findControlCharacter(value));
-		if (finding != null && cannotBeSent(value)) {
-			throw new InvalidSettingException(key, finding.problem() + ", which cannot be sent to a broker",
-					finding.remedy());
+		String problem = findControlCharacter(value);
+		if (cannotBeSent(value)) {
+			throw new InvalidSettingException(key, problem + ", which cannot be sent to a broker", REMEDY);
 		}
-		warn(this.prefix + key, finding);
+		warn(this.prefix + key, problem);
 	}
 
 	void checkProxy(@Nullable ProxySettings proxy) {
@@ -119,8 +116,8 @@ final class ConnectTextCheck {
 	}
 
 	/**
-	 * Warns of a garbled value or a trailing line break. Other control characters cause
-	 * no warning, since a password may be binary data.
+	 * Warns of a trailing line break. Other control characters cause no warning, since a
+	 * password may be binary data.
 	 */
 	private void warnOfSecret(String subject, @Nullable String value) {
 		String lineBreak = null;
@@ -128,27 +125,13 @@ final class ConnectTextCheck {
 			lineBreak = "ends in " + (value.endsWith("\r\n") ? "a carriage return and line feed (U+000D U+000A)"
 					: describe(value.charAt(value.length() - 1)));
 		}
-		warn(subject, diagnose(value, lineBreak));
+		warn(subject, lineBreak);
 	}
 
-	private void warn(String subject, @Nullable Finding finding) {
-		if (finding != null && this.warned.add(subject)) {
-			logger.warn("{} {}, which is likely to fail the connection. {}", this.title + subject, finding.problem(),
-					finding.remedy());
+	private void warn(String subject, @Nullable String problem) {
+		if (problem != null && this.warned.add(subject)) {
+			logger.warn("{} {}, which is likely to fail the connection. {}", this.title + subject, problem, REMEDY);
 		}
-	}
-
-	/**
-	 * Returns the problem to report for a value, or {@code null} if it has none. A
-	 * control character is reported in preference to a {@link Garbling}, unless the
-	 * character comes from reading UTF-8 as Latin-1.
-	 */
-	private static @Nullable Finding diagnose(@Nullable String value, @Nullable String controlCharacter) {
-		Garbling garbling = Garbling.ofLogin(value);
-		if (controlCharacter != null && garbling != Garbling.LATIN_1) {
-			return new Finding(controlCharacter, REMEDY);
-		}
-		return (garbling != null) ? new Finding(garbling.problem(), garbling.remedy()) : null;
 	}
 
 	private static @Nullable String findControlCharacter(@Nullable String value) {
@@ -173,9 +156,6 @@ final class ConnectTextCheck {
 		return String.format(Locale.ROOT, "%s (U+%04X)", name, (int) character);
 	}
 
-	private record Finding(String problem, String remedy) {
-	}
-
 	/**
 	 * Checks the credentials from the application's provider by the same rules as fixed
 	 * credentials.
@@ -196,14 +176,14 @@ final class ConnectTextCheck {
 			}
 			String origin = " from the MqttCredentialsProvider that replaces " + ConnectTextCheck.this.prefix;
 			warnOfSecret("The password" + origin + "password", credentials.password());
-			Finding finding = diagnose(credentials.username(), findControlCharacter(credentials.username()));
-			if (finding != null) {
-				warn("The user name" + origin + "username", finding);
+			String problem = findControlCharacter(credentials.username());
+			if (problem != null) {
+				warn("The user name" + origin + "username", problem);
 				// Throw here, so that the failed connection attempt is reported as a
 				// problem of the credentials, not of the broker. A provider may throw
 				// only if its mayBlock() is true.
 				if (cannotBeSent(credentials.username()) && mayBlock()) {
-					throw new InvalidSettingException("username", finding.problem(), finding.remedy());
+					throw new InvalidSettingException("username", problem, REMEDY);
 				}
 			}
 			return credentials;

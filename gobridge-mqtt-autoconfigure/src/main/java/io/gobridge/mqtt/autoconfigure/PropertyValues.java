@@ -3,7 +3,6 @@ package io.gobridge.mqtt.autoconfigure;
 import java.util.List;
 import java.util.stream.IntStream;
 
-import io.gobridge.mqtt.runtime.Garbling;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.topic.InvalidTopicFilterException;
 import io.gobridge.mqtt.topic.InvalidTopicNameException;
@@ -34,7 +33,7 @@ final class PropertyValues {
 		}
 		catch (InvalidTopicNameException ex) {
 			throw new InvalidSettingException(key, "is '" + topic + "': " + ex.getReason(),
-					Garbling.explain(topic, "Set a topic name without wildcards."));
+					"Set a topic name without wildcards.");
 		}
 	}
 
@@ -43,8 +42,7 @@ final class PropertyValues {
 			return TopicFilter.of(filter);
 		}
 		catch (InvalidTopicFilterException ex) {
-			throw new InvalidSettingException(key, "is '" + filter + "': " + ex.getReason(),
-					Garbling.explain(filter, remedy));
+			throw new InvalidSettingException(key, "is '" + filter + "': " + ex.getReason(), remedy);
 		}
 	}
 

@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Set;
 
 import io.gobridge.mqtt.publish.PublishOptions;
-import io.gobridge.mqtt.runtime.Garbling;
 import io.gobridge.mqtt.topic.InvalidTopicNameException;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +42,6 @@ final class OutboundMessage {
 
 	OutboundMessage(@Nullable String defaultTopic) {
 		if (defaultTopic != null) {
-			Garbling.warnOfTopic("The default topic of an outbound adapter", defaultTopic);
 			TopicNames.validate(defaultTopic);
 		}
 		this.defaultTopic = defaultTopic;

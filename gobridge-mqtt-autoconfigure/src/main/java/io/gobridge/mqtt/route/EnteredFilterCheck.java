@@ -2,7 +2,6 @@ package io.gobridge.mqtt.route;
 
 import java.util.Locale;
 
-import io.gobridge.mqtt.runtime.Garbling;
 import io.gobridge.mqtt.topic.CodePoints;
 import io.gobridge.mqtt.topic.TopicFilter;
 import io.gobridge.mqtt.topic.TopicNames;
@@ -13,8 +12,8 @@ import org.springframework.util.StringUtils;
  * Refuses topic filters that MQTT allows, but for which brokers close the connection.
  * Without this check, one such filter, entered by a user of the application, would stop
  * all routes of the session until it is corrected. Only the routes of topology providers
- * are checked, because the routes in an existing application's code may use such a filter
- * with a broker that allows it.
+ * are checked, because the routes in an application's code may use such a filter with a
+ * broker that allows it.
  */
 final class EnteredFilterCheck {
 
@@ -28,7 +27,7 @@ final class EnteredFilterCheck {
 		for (TopicFilter filter : route.filters()) {
 			filter.value().codePoints().filter(CodePoints::isDisallowed).findFirst().ifPresent((character) -> {
 				throw refusal(route, filter, String.format(Locale.ROOT, "the invisible character U+%04X", character),
-						Garbling.explain(filter.value(), "Remove that character."));
+						"Remove that character.");
 			});
 			if (StringUtils.countOccurrencesOf(filter.value(), "/") >= MAX_LEVELS) {
 				throw refusal(route, filter, "more than " + MAX_LEVELS + " levels", "Use fewer levels.");

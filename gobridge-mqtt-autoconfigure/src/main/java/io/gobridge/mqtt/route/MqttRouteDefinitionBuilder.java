@@ -12,7 +12,6 @@ import io.gobridge.mqtt.route.payload.ContentEncoding;
 import io.gobridge.mqtt.route.payload.ContentTypes;
 import io.gobridge.mqtt.route.payload.PayloadRemedies;
 import io.gobridge.mqtt.route.payload.RouteContent;
-import io.gobridge.mqtt.runtime.Garbling;
 import io.gobridge.mqtt.topic.RetainHandling;
 import io.gobridge.mqtt.topic.TopicFilter;
 import io.gobridge.mqtt.topic.TopicTemplate;
@@ -643,7 +642,7 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 		}
 		catch (IllegalArgumentException ex) {
 			throw new InvalidRouteException(describe(), String.valueOf(ex.getMessage()),
-					Garbling.explain(topic, "Correct the declaration of the route."), ex);
+					"Correct the declaration of the route.", ex);
 		}
 	}
 

@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-import io.gobridge.mqtt.runtime.Garbling;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +52,6 @@ final class RouteBook {
 					route.definition().description());
 		}
 		checkAndEnter(route);
-		warnOfGarbledTopics(route);
 	}
 
 	/**
@@ -71,17 +69,6 @@ final class RouteBook {
 			before.forEach(this::enter);
 			throw ex;
 		}
-		versions.forEach(RouteBook::warnOfGarbledTopics);
-	}
-
-	/**
-	 * Warns about topics that look garbled. Call it only for a route that was accepted: a
-	 * provider offers a refused route again in each answer, so the warning would repeat.
-	 */
-	private static void warnOfGarbledTopics(RouteRegistration route) {
-		MqttRouteDefinition definition = route.definition();
-		definition.topics()
-			.forEach((topic) -> Garbling.warnOfTopic("A topic of MQTT route " + definition.description(), topic));
 	}
 
 	void remove(RouteRegistration route) {

@@ -11,7 +11,6 @@ import java.util.regex.Pattern;
 
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
-import io.gobridge.mqtt.runtime.Garbling;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +36,6 @@ final class SendToTopic {
 		try {
 			this.pattern = resolver.apply(declared);
 			Assert.doesNotContain(this.pattern, "${", "a placeholder cannot be resolved");
-			Garbling.warnOfTopic("The @SendTo topic of MQTT route " + description, this.pattern);
 			example = VARIABLE.matcher(this.pattern).replaceAll((variable) -> {
 				Assert.isTrue(Arrays.stream(templates.indexes(variable.group(1))).allMatch((index) -> index >= 0),
 						() -> "'" + variable.group(1) + "' is not a variable of every topic of the route");

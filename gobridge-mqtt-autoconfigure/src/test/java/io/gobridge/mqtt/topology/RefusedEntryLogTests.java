@@ -10,17 +10,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 class RefusedEntryLogTests extends SiteFixture {
 
 	@Test
-	void aGarbledPasswordOfARefusedEntryIsReportedOnceUntilItChanges(CapturedOutput log) {
-		site("a", this.broker.url(), "username", "a", "password", "pasted ", "subscriptions[0].filter", "t/#/x");
+	void aLineBreakInThePasswordOfARefusedEntryIsReportedOnceUntilItChanges(CapturedOutput log) {
+		site("a", this.broker.url(), "username", "a", "password", "pasted\n", "subscriptions[0].filter", "t/#/x");
 		RunningTopology instance = start();
 		for (int poll = 0; poll < 3; poll++) {
 			assertThat(refused(instance)).containsKey("a");
 		}
-		assertThat(log).containsOnlyOnce("password has a space");
+		assertThat(log).containsOnlyOnce("password ends in a line feed");
 
-		site("a", this.broker.url(), "username", "a", "password", "'pasted'");
+		site("a", this.broker.url(), "username", "a", "password", "pasted\r");
 		assertThat(refused(instance)).isEmpty();
-		assertThat(log).containsOnlyOnce("password has quotes");
+		assertThat(log).containsOnlyOnce("password ends in a carriage return");
 	}
 
 }

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 import io.gobridge.mqtt.autoconfigure.properties.KnownKeys;
-import io.gobridge.mqtt.runtime.Garbling;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,8 +42,6 @@ public final class ValueAdvisor implements ConfigurationPropertiesBindHandlerAdv
 	 */
 	private static final Pattern LOGGABLE = Pattern
 		.compile("\\$\\{([A-Z][A-Z0-9_]*|[a-z][a-zA-Z0-9]*([._-][a-zA-Z0-9]+)++)}");
-
-	private static final Pattern TOPIC_KEY = Pattern.compile("(topic|filters?|baseline)(\\[\\d+])?$");
 
 	private static final int HOUR = 3600;
 
@@ -82,9 +79,6 @@ public final class ValueAdvisor implements ConfigurationPropertiesBindHandlerAdv
 					() -> unset.add(name)));
 		Collection<?> values = (bound instanceof Collection<?> list) ? list : List.of(bound);
 		values.forEach((value) -> warnIfUnresolved(key, String.valueOf(value), unset));
-		if (TOPIC_KEY.matcher(key.toString()).find()) {
-			values.forEach((value) -> Garbling.warnOfTopic("Property '" + key + "'", String.valueOf(value)));
-		}
 	}
 
 	/** Warns of an unresolved placeholder, which Spring Boot binds as literal text. */
