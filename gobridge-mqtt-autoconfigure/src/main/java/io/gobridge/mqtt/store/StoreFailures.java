@@ -3,10 +3,12 @@ package io.gobridge.mqtt.store;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileStore;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 
 import io.gobridge.mqtt.Runbook;
@@ -17,6 +19,10 @@ import org.jspecify.annotations.Nullable;
  * Explains a failure of the embedded store and what to do about it.
  */
 final class StoreFailures {
+
+	/** Java gives no error code, and the usable space shows no quota or size limit. */
+	private static final List<String> FULL_TEXTS = List.of("no space left", "quota exceeded", "not enough space",
+			"file too large");
 
 	private final Path directory;
 
@@ -103,7 +109,7 @@ final class StoreFailures {
 					"could not be " + action + ": there is a file where the directory should be",
 					"Move the file away, " + this.elsewhere + ".", ex);
 		}
-		if (FullDisk.SYSTEM.explains(ex, this.directory)) {
+		if (FULL_TEXTS.stream().anyMatch(text::contains) || lacksRoomForAWrite()) {
 			return failure(Kind.FULL, "could not be " + action + ": the disk or the quota is full",
 					"Make room on its volume. " + Runbook.STORE_FULL, ex);
 		}
@@ -121,6 +127,20 @@ final class StoreFailures {
 		}
 		try {
 			return existing != null && Files.getFileStore(existing).isReadOnly();
+		}
+		catch (IOException ex) {
+			return false;
+		}
+	}
+
+	/**
+	 * Whether the volume has less room than one write. A system may refuse a whole write
+	 * that does not fit, so a full disk can have some bytes free.
+	 */
+	private boolean lacksRoomForAWrite() {
+		try {
+			FileStore volume = Files.getFileStore(this.directory);
+			return volume.getTotalSpace() > 0 && volume.getUsableSpace() < StoreIo.PIECE;
 		}
 		catch (IOException ex) {
 			return false;
