@@ -108,11 +108,6 @@ final class SessionBeans implements BeanDefinitionRegistryPostProcessor, Environ
 			.filter((name) -> beanFactory.isTypeMatch(name, MqttConnectionDetails.ForAllSessions.class))
 			.toList();
 		given.removeAll(forAll);
-		List<String> fallbacks = List.of(beanFactory.getBeanNamesForType(ComposeBroker.Fallback.class, true, false));
-		given.removeAll(fallbacks);
-		fallbacks.forEach((name) -> beanFactory.getBeanDefinition(name).setFallback(true));
-		SessionBeanNames fallback = new SessionBeanNames(beanFactory, MqttConnectionDetails.class, fallbacks, named,
-				MqttSessionNames.DEFAULT);
 		SessionBeanNames own = new SessionBeanNames(beanFactory, MqttConnectionDetails.class, given, named,
 				MqttSessionNames.DEFAULT);
 		String common = new SessionBeanNames(beanFactory, MqttConnectionDetails.class, forAll, List.of(),
@@ -127,7 +122,6 @@ final class SessionBeans implements BeanDefinitionRegistryPostProcessor, Environ
 		Map<String, String> connectionDetails = new LinkedHashMap<>();
 		for (String name : names) {
 			String bean = (common != null) ? common : own.of(name);
-			bean = (bean != null) ? bean : fallback.ifUnique(name);
 			connectionDetails.put(name, (bean != null) ? bean : MqttSessionNames.beanName(name, "ConnectionDetails"));
 		}
 		return new MqttSessionNames(List.copyOf(names), Map.copyOf(connectionDetails), hasProvider);

@@ -29,7 +29,6 @@ import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.runtime.ApplicationThreads;
 import io.gobridge.mqtt.runtime.CallerThreads;
 import io.gobridge.mqtt.runtime.SessionClock;
-import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.MqttAuthenticator;
 import io.gobridge.mqtt.session.MqttCredentialsProvider;
@@ -125,11 +124,6 @@ final class SettingsFactory {
 	private EngineSettings configured(String name) {
 		MqttConnectionDetails details = this.beanFactory
 			.getBean(Objects.requireNonNull(this.names.connectionDetails().get(name)), MqttConnectionDetails.class);
-		MqttConnectionDetails own = details(name, this.properties.connection(name));
-		if (details instanceof ComposeBroker.Fallback service
-				&& own.getAddresses().stream().anyMatch((address) -> reaches(address, service))) {
-			details = own;
-		}
 		try {
 			return mapper(name, this.properties.connection(name))
 				.identifiedBy(bean(MqttCredentialsProvider.class, name), bean(MqttAuthenticator.class, name))
@@ -180,19 +174,6 @@ final class SettingsFactory {
 		ConnectionProperties common = ProvidedKeys.bind(Map.of("client-id", "provided"), this.environment);
 		return mapper(name, common).provided(StoreInventoryConfiguration.applicationName(this.environment))
 			.map(details(name, common), List.of(), handlers(name));
-	}
-
-	private static boolean reaches(String url, ComposeBroker.Fallback service) {
-		try {
-			BrokerAddress address = BrokerAddress.parse(url);
-			BrokerAddress other = BrokerAddress.parse(service.getAddresses().get(0));
-			return service.ports().contains(address.port())
-					&& (address.host().equalsIgnoreCase(other.host()) || (address.isLoopback() && other.isLoopback()));
-		}
-		catch (InvalidSettingException ex) {
-			// An invalid url does no harm, since the service replaces it.
-			return false;
-		}
 	}
 
 	private MqttConnectionDetails details(String name, ConnectionProperties keys) {

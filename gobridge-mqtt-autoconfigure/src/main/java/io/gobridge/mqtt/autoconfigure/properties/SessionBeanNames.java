@@ -114,12 +114,4 @@ public final class SessionBeanNames {
 		return primary.get(0);
 	}
 
-	/**
-	 * Returns the name of a session's bean, or {@code null} unless it has exactly one.
-	 */
-	public @Nullable String ifUnique(String session) {
-		List<String> names = this.beans.getOrDefault(session, List.of());
-		return (names.size() == 1) ? names.get(0) : null;
-	}
-
 }

@@ -20,8 +20,8 @@ import org.springframework.boot.ssl.SslBundle;
 final class MqttDockerComposeConnectionDetailsFactory
 		extends DockerComposeConnectionDetailsFactory<MqttConnectionDetails> {
 
-	private static final String[] CONNECTION_NAMES = { "mqtt", "eclipse-mosquitto", "emqx/emqx", "emqx/emqx-enterprise",
-			"hivemq/hivemq-ce", "hivemq/hivemq4", "hivemq/hivemq-edge" };
+	private static final String[] CONNECTION_NAMES = { "mqtt", "eclipse-mosquitto", "emqx", "emqx/emqx",
+			"emqx/emqx-enterprise", "hivemq/hivemq-ce", "hivemq/hivemq4", "hivemq/hivemq-edge" };
 
 	private static final int PORT = 1883;
 
@@ -39,7 +39,7 @@ final class MqttDockerComposeConnectionDetailsFactory
 	/**
 	 * With an SSL bundle among its labels the service is asked for its port with TLS.
 	 */
-	private static class MqttDockerComposeConnectionDetails extends DockerComposeConnectionDetails
+	private static final class MqttDockerComposeConnectionDetails extends DockerComposeConnectionDetails
 			implements ComposeBroker {
 
 		private final @Nullable SslBundle sslBundle;
@@ -75,46 +75,6 @@ final class MqttDockerComposeConnectionDetailsFactory
 		@Override
 		public @Nullable SslBundle getSslBundle() {
 			return this.sslBundle;
-		}
-
-	}
-
-	/**
-	 * Recognizes Docker's official image of EMQX, as a {@link ComposeBroker.Fallback}.
-	 */
-	static final class OfficialEmqx extends DockerComposeConnectionDetailsFactory<MqttConnectionDetails> {
-
-		OfficialEmqx() {
-			super("emqx");
-		}
-
-		@Override
-		protected @Nullable MqttConnectionDetails getDockerComposeConnectionDetails(
-				DockerComposeConnectionSource source) {
-			try {
-				return new FallbackDetails(source.getRunningService());
-			}
-			catch (IllegalStateException ex) {
-				// The service does not publish the MQTT port.
-				return null;
-			}
-		}
-
-	}
-
-	private static final class FallbackDetails extends MqttDockerComposeConnectionDetails
-			implements ComposeBroker.Fallback {
-
-		private final List<Integer> ports;
-
-		FallbackDetails(RunningService service) {
-			super(service);
-			this.ports = service.ports().getAll();
-		}
-
-		@Override
-		public List<Integer> ports() {
-			return this.ports;
 		}
 
 	}

@@ -3,9 +3,7 @@ package io.gobridge.mqtt.docker.compose;
 import java.util.List;
 import java.util.Map;
 
-import io.gobridge.mqtt.autoconfigure.MqttConnectionDetails;
 import io.gobridge.mqtt.harness.TestApplication;
-import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -71,50 +69,6 @@ class MqttDockerComposeConnectionDetailsFactoryTests {
 			});
 	}
 
-	@Test
-	void theOfficialEmqxImageIsLeftAloneIfItsPortIsNotPublished() {
-		assertConnects(new Service("broker", "emqx:5.8", "127.0.0.1", 0, Map.of()), "mqtt://production.invalid");
-	}
-
-	@Test
-	void theOfficialEmqxImageYieldsToAnotherBroker() {
-		this.contextRunner
-			.withInitializer((context) -> running(context, new Service("other", "emqx:5.8", "10.0.0.1", Map.of()),
-					new Service("broker", "eclipse-mosquitto", "10.0.0.2", Map.of())))
-			.run((context) -> assertThat(context.getBean(MqttConnectionDetails.class).getAddresses())
-				.containsExactly("mqtt://10.0.0.2:41883")
-				.isEqualTo(context.getBean(ManagedSession.class).settings().addresses()));
-	}
-
-	@Test
-	void severalNodesOfTheOfficialEmqxImageLeaveTheConfiguredAddress() {
-		this.contextRunner
-			.withInitializer((context) -> running(context, new Service("node1", "emqx:5.8", "10.0.0.1", Map.of()),
-					new Service("node2", "emqx:5.8", "10.0.0.2", Map.of())))
-			.run((context) -> assertThat(context.getBean(ManagedSession.class).settings().addresses())
-				.containsExactly("mqtt://production.invalid"));
-	}
-
-	@Test
-	void theOfficialEmqxImageAddsNoSession() {
-		TestApplication.runner()
-			.withPropertyValues("spring.application.name=app", "gobridge.mqtt.auto-startup=false",
-					"gobridge.mqtt.sessions.plant.url=mqtt://production.invalid")
-			.withInitializer((context) -> running(context, new Service("emqx:5.8", Map.of())))
-			.run((context) -> assertThat(context).hasSingleBean(ManagedSession.class));
-	}
-
-	@Test
-	void propertiesThatAlreadyNameTheOfficialEmqxImageKeepTheirAddressAndLogin() {
-		this.contextRunner.withPropertyValues("gobridge.mqtt.url=mqtt://localhost:41883", "gobridge.mqtt.username=app")
-			.withInitializer((context) -> running(context, new Service("emqx:5.8", Map.of())))
-			.run((context) -> {
-				SessionSettings settings = context.getBean(ManagedSession.class).settings();
-				assertThat(settings.addresses()).containsExactly("mqtt://localhost:41883");
-				assertThat(settings.credentials().credentials().username()).isEqualTo("app");
-			});
-	}
-
 	private void assertConnects(RunningService service, String address) {
 		this.contextRunner.withInitializer((context) -> running(context, service))
 			.run((context) -> assertThat(context.getBean(ManagedSession.class).settings().addresses())
@@ -141,7 +95,7 @@ class MqttDockerComposeConnectionDetailsFactoryTests {
 		}
 	}
 
-	/** A service that publishes the port 1883 as {@code port}, or not at all with 0. */
+	/** A service that publishes the port 1883 as {@code port}. */
 	record Service(String name, String imageName, String host, int port,
 			Map<String, String> labels) implements RunningService {
 
@@ -170,7 +124,7 @@ class MqttDockerComposeConnectionDetailsFactoryTests {
 
 				@Override
 				public int get(int containerPort, @Nullable String protocol) {
-					Assert.state(containerPort == 1883 && Service.this.port != 0, "No host port mapping found");
+					Assert.state(containerPort == 1883, "No host port mapping found");
 					return Service.this.port;
 				}
 
