@@ -41,11 +41,9 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 	private static final Set<String> IGNORED = Set.of("_csrf", "_method", "access_token");
 
 	/**
-	 * The fields of each endpoint that are validated leniently, for compatibility with
-	 * released versions. In these fields, {@code null} means unset, and a number or
-	 * boolean is accepted as a string.
+	 * The fields of each endpoint in which {@code null} means unset.
 	 */
-	private static final Map<String, Set<String>> LENIENT = Map.of("mqtt",
+	private static final Map<String, Set<String>> NULLABLE = Map.of("mqtt",
 			Set.of("confirm", "broker", "discardMessages"), "mqttdeadletters",
 			Set.of("session", "route", "code", "topicFilter", "from", "until", "rate", "targetRoute"));
 
@@ -95,7 +93,7 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 			if (unknown && !isForOthers(name) && !onlyWarns(context)) {
 				return badRequest(name, unknown(known));
 			}
-			if (!unknown && argument.getValue() instanceof Collection && !takesRepeats(name, context)) {
+			if (!unknown && argument.getValue() instanceof Collection) {
 				return badRequest(name, SINGLE_VALUE);
 			}
 		}
@@ -128,22 +126,12 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 	}
 
 	/**
-	 * Whether an unknown parameter causes only a warning instead of a 400. Released
-	 * versions accept any parameter, such as a cache buster, in requests that read dead
-	 * letters. Those requests must keep working.
+	 * Whether an unknown parameter causes only a warning instead of a 400. A listing of
+	 * dead letters accepts any parameter, such as a cache buster.
 	 */
 	private boolean onlyWarns(InvocationContext context) {
 		return "mqttdeadletters".equals(this.endpoint.toLowerCaseString())
 				&& !MqttDeadLettersEndpoint.isOverview(context.getArguments().get("id"));
-	}
-
-	/**
-	 * Whether a query parameter may occur more than once. Released versions accept a
-	 * repeated parameter in requests that read dead letters, so the parameters of those
-	 * versions may still be repeated.
-	 */
-	private boolean takesRepeats(String parameter, InvocationContext context) {
-		return onlyWarns(context) && (isLenient(parameter) || Set.of("after", "limit", "format").contains(parameter));
 	}
 
 	private static boolean receives(OperationParameter parameter, Map.Entry<String, Object> argument) {
@@ -209,9 +197,10 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 			return SINGLE_VALUE;
 		}
 		if (value == null) {
-			// Some clients send null for a field that is not set. A lenient field accepts
+			// Some clients send null for a field that is not set. A nullable field
+			// accepts
 			// null, unless the request would then delete all dead letters.
-			return (isLenient(name) && !deletesEverything(arguments)) ? null
+			return (isNullable(name) && !deletesEverything(arguments)) ? null
 					: "is null; give it a value or leave it out";
 		}
 		if (!hasValidType(parameter, arguments)) {
@@ -221,21 +210,21 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 		return empty ? "is empty; give it a value or leave it out" : null;
 	}
 
-	private boolean hasValidType(OperationParameter parameter, Map<String, Object> arguments) {
+	private static boolean hasValidType(OperationParameter parameter, Map<String, Object> arguments) {
 		// A query parameter has no JSON type, so the default branch accepts it.
 		return switch (String.valueOf(arguments.get(EndpointBodyReader.TYPE_OF + parameter.getName()))) {
-			case "OBJECT" -> false;
-			case "ARRAY" -> "filters".equals(parameter.getName());
+			case "START_OBJECT" -> false;
+			case "START_ARRAY" -> "filters".equals(parameter.getName());
 			// The field "message" is a message id, which consists of digits and may
 			// therefore be sent as a number. The operation validates the id.
-			case "NUMBER", "BOOLEAN" -> parameter.getType() != String.class || isLenient(parameter.getName())
-					|| "message".equals(parameter.getName());
+			case "VALUE_NUMBER_INT", "VALUE_NUMBER_FLOAT", "VALUE_TRUE", "VALUE_FALSE" ->
+				parameter.getType() != String.class || "message".equals(parameter.getName());
 			default -> true;
 		};
 	}
 
-	private boolean isLenient(String field) {
-		return LENIENT.getOrDefault(this.endpoint.toLowerCaseString(), Set.of()).contains(field);
+	private boolean isNullable(String field) {
+		return NULLABLE.getOrDefault(this.endpoint.toLowerCaseString(), Set.of()).contains(field);
 	}
 
 	private static boolean deletesEverything(Map<String, Object> arguments) {

@@ -8,12 +8,10 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.http.MediaType;
 import org.springframework.util.ClassUtils;
 
@@ -22,6 +20,7 @@ import org.springframework.util.ClassUtils;
  * own parsing silently converts a number to a string, and refuses an array without naming
  * the field. This reader converts every value to a string. It also adds synthetic
  * arguments that tell {@link EndpointArgumentValidator} the JSON type of each field.
+ * Without Jackson, bodies are left to Spring Boot.
  */
 public final class EndpointBodyReader {
 
@@ -55,10 +54,8 @@ public final class EndpointBodyReader {
 	 */
 	private static final int MAX_CORRECTION_SIZE = 1 << 29;
 
-	private static final boolean JACKSON_PRESENT = ClassUtils.isPresent("tools.jackson.databind.json.JsonMapper",
+	private static final boolean JACKSON_PRESENT = ClassUtils.isPresent("tools.jackson.core.JsonParser",
 			EndpointBodyReader.class.getClassLoader());
-
-	private final BeanFactory beans;
 
 	private final ExposedEndpoints endpoints;
 
@@ -69,11 +66,8 @@ public final class EndpointBodyReader {
 	 * @param endpoints knows the paths of the operations
 	 * @param sessions supplies the sessions, whose maximum payload size limits a
 	 * corrected dead-letter payload
-	 * @param beans the bean factory in which to look for the application's JSON mapper
 	 */
-	public EndpointBodyReader(ExposedEndpoints endpoints, Supplier<Collection<MqttSessionParts>> sessions,
-			BeanFactory beans) {
-		this.beans = beans;
+	public EndpointBodyReader(ExposedEndpoints endpoints, Supplier<Collection<MqttSessionParts>> sessions) {
 		this.endpoints = endpoints;
 		this.sessions = sessions;
 	}
@@ -98,7 +92,8 @@ public final class EndpointBodyReader {
 	 * operation of the MQTT endpoints
 	 */
 	@Nullable Integer limit(@Nullable Object pattern, @Nullable MediaType type) {
-		if (type == null || !("json".equals(type.getSubtype()) || "json".equals(type.getSubtypeSuffix()))) {
+		if (!JACKSON_PRESENT || type == null
+				|| !("json".equals(type.getSubtype()) || "json".equals(type.getSubtypeSuffix()))) {
 			return null;
 		}
 		return this.endpoints.writtenAt(String.valueOf(pattern))
@@ -107,28 +102,14 @@ public final class EndpointBodyReader {
 	}
 
 	/**
-	 * Converts a body to arguments. If the body is not standard JSON, the application's
-	 * JSON mapper is tried, which may be more lenient.
+	 * Converts a body to arguments.
 	 * @param body the first bytes of the body; more than the limit if the body is too
 	 * large
 	 * @param selectors the path variables, which a field of the same name must not
 	 * override
 	 */
-	Map<String, @Nullable String> arguments(byte[] body, int limit, @Nullable MediaType type, Map<?, ?> selectors) {
-		Map<String, @Nullable String> arguments = read(body, limit, type, selectors);
-		boolean unreadable = body.length <= limit && arguments.keySet().equals(Set.of(INVALID));
-		byte[] standard = (unreadable && JACKSON_PRESENT) ? JsonNormalizer.normalize(body, charset(type), this.beans)
-				: null;
-		return (standard != null) ? read(standard, limit, null, selectors) : arguments;
-	}
-
-	private static Charset charset(@Nullable MediaType type) {
-		return Objects.requireNonNullElse((type != null) ? type.getCharset() : null, StandardCharsets.UTF_8);
-	}
-
-	/** Reads standard JSON. */
 	static Map<String, @Nullable String> read(byte[] body, int limit, @Nullable MediaType type, Map<?, ?> selectors) {
-		Charset charset = charset(type);
+		Charset charset = Objects.requireNonNullElse((type != null) ? type.getCharset() : null, StandardCharsets.UTF_8);
 		if (body.length > limit) {
 			return tooLarge(new String(body, charset), limit);
 		}
@@ -139,44 +120,34 @@ public final class EndpointBodyReader {
 		catch (CharacterCodingException ex) {
 			return single(INVALID, "The body is not valid " + charset.name());
 		}
-		Map<String, @Nullable String> arguments = new LinkedHashMap<>();
 		// Windows tools begin a file with a byte order mark.
-		JsonFieldScanner scanner = new JsonFieldScanner(json.startsWith("\uFEFF") ? json.substring(1) : json);
-		try {
-			scanner.scan((name, value) -> add(name, value, selectors, arguments));
-			return arguments;
+		JsonFields object = JsonFields.of(json.startsWith("\uFEFF") ? json.substring(1) : json);
+		if (object.problem() != null) {
+			return single(INVALID, "The body must be a JSON object, but is invalid " + object.problem()
+					+ ((object.invalidField() != null) ? ", in or after field '" + object.invalidField() + "'" : ""));
 		}
-		catch (IllegalArgumentException ex) {
-			String field = scanner.field();
-			return single(INVALID, "The body must be a JSON object, but is invalid " + ex.getMessage()
-					+ ((field != null) ? ", in or after field '" + field + "'" : ""));
-		}
+		Map<String, @Nullable String> arguments = new LinkedHashMap<>();
+		object.fields().forEach((field) -> add(field, selectors, arguments));
+		return arguments;
 	}
 
-	private static void add(String name, JsonFieldScanner.Value value, Map<?, ?> selectors,
-			Map<String, @Nullable String> arguments) {
-		if (arguments.containsKey(name) && !Objects.equals(arguments.get(name), value.text())) {
+	private static void add(JsonFields.Field field, Map<?, ?> selectors, Map<String, @Nullable String> arguments) {
+		String name = field.name();
+		if (arguments.containsKey(name) && !Objects.equals(arguments.get(name), field.text())) {
 			arguments.put(INVALID, "Field '" + name + "' must have a single value");
 		}
-		if (selectors.containsKey(name) && !Objects.equals(selectors.get(name), value.text())) {
+		if (selectors.containsKey(name) && !Objects.equals(selectors.get(name), field.text())) {
 			arguments.put(INVALID, "Field '" + name + "' is unknown; it is a part of the path");
 		}
-		arguments.put(name, value.text());
-		arguments.put(TYPE_OF + name, value.type().name());
+		arguments.put(name, field.text());
+		arguments.put(TYPE_OF + name, field.type());
 	}
 
 	private static Map<String, @Nullable String> tooLarge(String beginning, int limit) {
-		JsonFieldScanner scanner = new JsonFieldScanner(beginning);
-		try {
-			scanner.scan((name, value) -> {
-			});
-		}
-		catch (IllegalArgumentException ex) {
-			// If the size limit was reached inside the field "payload", answer 400
-			// instead of 413. A payload that is only slightly too large gets a 400 too.
-			if ("payload".equals(scanner.field())) {
-				return single(INVALID, "Field 'payload' is larger than session.max-payload-size allows");
-			}
+		// If the size limit was reached inside the field "payload", answer 400 instead of
+		// 413. A payload that is only slightly too large gets a 400 too.
+		if ("payload".equals(JsonFields.of(beginning).invalidField())) {
+			return single(INVALID, "Field 'payload' is larger than session.max-payload-size allows");
 		}
 		return single(TOO_LARGE, "The body may have " + limit + " bytes");
 	}

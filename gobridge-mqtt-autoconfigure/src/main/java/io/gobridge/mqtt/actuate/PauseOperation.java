@@ -10,10 +10,8 @@ import java.util.concurrent.TimeoutException;
 
 import io.gobridge.mqtt.pause.OperatorPauses;
 import io.gobridge.mqtt.route.RouteRegistration;
-import io.gobridge.mqtt.runtime.LogText;
+import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
@@ -23,8 +21,6 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
  */
 record PauseOperation(MqttSessionParts parts, String id) {
 
-	private static final Logger logger = LoggerFactory.getLogger(PauseOperation.class);
-
 	private static final Duration PATIENCE = Duration.ofSeconds(5);
 
 	WebEndpointResponse<Object> pause(boolean persist) {
@@ -33,7 +29,7 @@ record PauseOperation(MqttSessionParts parts, String id) {
 			return Responses.notFound();
 		}
 		if (!persist) {
-			this.parts.pauses().pauseTemporarily(route, isActive());
+			this.parts.pauses().pauseTemporarily(route, this.parts.storeRefusal().get() == null);
 			return describe();
 		}
 		return Responses.withStore(this.parts, () -> {
@@ -53,13 +49,10 @@ record PauseOperation(MqttSessionParts parts, String id) {
 		if (route() == null && !persistent) {
 			return Responses.notFound();
 		}
-		if (!isActive()) {
+		StoreException refusal = this.parts.storeRefusal().get();
+		if (refusal != null) {
 			// An inactive instance cannot see the stored pauses, so it cannot end them.
-			// It warns instead of refusing, since released versions accept this request.
-			logger.warn(
-					"Session '{}': route '{}' is resumed on an instance that is not active. A persistent pause "
-							+ "stays, also after a takeover: resume the route on the active instance",
-					this.parts.name(), LogText.escaped(this.id));
+			return Responses.unavailable(refusal.getMessage());
 		}
 		String problem = await(this.parts.pauses().resume(this.id));
 		if (problem != null) {
@@ -84,10 +77,6 @@ record PauseOperation(MqttSessionParts parts, String id) {
 	private @Nullable RouteRegistration route() {
 		RouteRegistration route = this.parts.registry().find(this.id);
 		return (route != null && route.session().equals(this.parts.name())) ? route : null;
-	}
-
-	private boolean isActive() {
-		return this.parts.storeRefusal().get() == null;
 	}
 
 	private WebEndpointResponse<Object> describe() {

@@ -47,7 +47,7 @@ final class ReactiveBodyDecorator extends ServerHttpRequestDecorator {
 		Map<?, ?> selectors = exchange.getAttributeOrDefault(HandlerMapping.URI_TEMPLATE_VARIABLES_ATTRIBUTE, Map.of());
 		return request.getBody()
 			.collect(ByteArrayOutputStream::new, (body, buffer) -> append(buffer, body, limit + 1))
-			.map((body) -> reader.arguments(body.toByteArray(), limit, type, selectors))
+			.map((body) -> EndpointBodyReader.read(body.toByteArray(), limit, type, selectors))
 			.map((arguments) -> exchange.mutate().request(new ReactiveBodyDecorator(request, arguments)).build());
 	}
 

@@ -59,7 +59,7 @@ public final class ServletBodyAdvice extends RequestBodyAdviceAdapter {
 		Map<?, ?> selectors = (attribute(
 				HandlerMapping.URI_TEMPLATE_VARIABLES_ATTRIBUTE) instanceof Map<?, ?> variables) ? variables : Map.of();
 		RequestContextHolder.currentRequestAttributes()
-			.setAttribute(ARGUMENTS, this.reader.arguments(bytes, limit, type, selectors),
+			.setAttribute(ARGUMENTS, EndpointBodyReader.read(bytes, limit, type, selectors),
 					RequestAttributes.SCOPE_REQUEST);
 		return new EmptyObject();
 	}

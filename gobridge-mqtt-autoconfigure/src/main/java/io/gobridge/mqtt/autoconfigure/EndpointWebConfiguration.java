@@ -5,7 +5,6 @@ import io.gobridge.mqtt.actuate.EndpointExceptionAdvice;
 import io.gobridge.mqtt.actuate.ExposedEndpoints;
 import io.gobridge.mqtt.engine.SessionEngines;
 
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.web.WebEndpointProperties;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointsSupplier;
@@ -31,8 +30,8 @@ class EndpointWebConfiguration {
 
 	@Bean
 	EndpointBodyReader mqttEndpointBodyReader(ExposedEndpoints mqttExposedEndpoints,
-			ObjectProvider<SessionEngines> engines, BeanFactory beans) {
-		return new EndpointBodyReader(mqttExposedEndpoints, () -> engines.getObject().parts(), beans);
+			ObjectProvider<SessionEngines> engines) {
+		return new EndpointBodyReader(mqttExposedEndpoints, () -> engines.getObject().parts());
 	}
 
 	@Bean

@@ -30,8 +30,8 @@ class EndpointBodyReaderTests {
 			.containsEntry("none", null)
 			.containsEntry("list", "[\"]\", {\"a\": \"\\\"}\"}]")
 			.containsEntry("text", "/ä")
-			.containsEntry(EndpointBodyReader.TYPE_OF + "number", "NUMBER")
-			.containsEntry(EndpointBodyReader.TYPE_OF + "list", "ARRAY")
+			.containsEntry(EndpointBodyReader.TYPE_OF + "number", "VALUE_NUMBER_FLOAT")
+			.containsEntry(EndpointBodyReader.TYPE_OF + "list", "START_ARRAY")
 			.hasSize(10);
 	}
 
@@ -58,9 +58,24 @@ class EndpointBodyReaderTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "[]", "5", "{", "{,}", "{'a'}", "{'a':}", "{'a':1,}", "{'a':01}", "{'a':1.}", "{'a':+1}",
 			"{'a':tru}", "{'a':'b}", "{'a':'\n'}", "{'a':'\\x'}", "{'a':'\\u12'}", "{'a':'\\u+123'}", "{'a':[}",
-			"{'a':1 'b':2}", "{'a':1}{'a':2}", "{a:1}" })
+			"{'a':1 'b':2}", "{'a':1}{'a':2}", "{a:1}", "{'a':[b]}", "null 1" })
 	void refusesWhatIsNoObject(String body) {
 		assertThat(read(body.replace('\'', '"'))).containsOnlyKeys(EndpointBodyReader.INVALID);
+	}
+
+	@Test
+	void keepsTheTextOfAListThatSpansTheParsersBuffers() {
+		String list = "[" + "\"ä/b\", ".repeat(20_000) + "1]";
+		byte[] body = ("{\"a\": \"" + "b".repeat(9000) + "\", \"list\": " + list + "}")
+			.getBytes(StandardCharsets.UTF_8);
+		assertThat(EndpointBodyReader.read(body, body.length, null, Map.of())).containsEntry("list", list);
+	}
+
+	@Test
+	void namesTheOutermostFieldOfAnErrorWithoutItsValue() {
+		assertThat(read("{\"a\": 1, \"route\": [{\"b\": hush}]}").get(EndpointBodyReader.INVALID))
+			.contains("field 'route'")
+			.doesNotContain("hush");
 	}
 
 	@Test

@@ -97,8 +97,7 @@ class BadRequestTests {
 					assertThat(post(redriveOfNewLetter(store), "{'payload':'','targetRoute':null}").status())
 						.isEqualTo(200);
 					assertThat(this.redrivenSizes).containsExactly(MAX_PAYLOAD_SIZE, 0);
-					assertThat(post("letters", "{'action':'delete','route':5,'rate':50}").status()).as("as released")
-						.isEqualTo(202);
+					assertThat(post("letters", "{'action':'delete','route':'5','rate':50}").status()).isEqualTo(202);
 					assertThat(get(ROUTE + "backlog?_=1").json().has("warning")).isFalse();
 					String id = get(ROUTE + "backlog").json().at("/messages/0/id").asString();
 					assertThat(post(ROUTE + "skip", "{'message':" + id + "}").status()).isEqualTo(200);
@@ -114,7 +113,7 @@ class BadRequestTests {
 			assertRefusedRead(ROUTE + "backlog", query);
 		}
 		for (String query : List.of("code=NOPE", "from=yesterday", "until=1", "topicFilter=a/%23/b", "without=topic",
-				"exceptionClass=a&exceptionClass=b")) {
+				"exceptionClass=a&exceptionClass=b", "route=a&route=b")) {
 			assertRefusedRead("letters", query);
 			assertRefusedRead("letters/summary", query);
 		}
@@ -155,6 +154,8 @@ class BadRequestTests {
 		assertRefused(redrive, "'body':'a'");
 		assertRefused(redrive, "'targetRoute':['running']");
 		assertRefused("letters", "'route':{},'action':'delete'");
+		assertRefused("letters", "'route':5,'action':'delete'");
+		assertRefused("letters", "'route':'a','route':null,'session':'s','action':'delete'");
 		assertRefused("letters", "'rate':1.5,'action':'delete'");
 		assertRefused(redrive, "'payload':'" + "a".repeat(MAX_PAYLOAD_SIZE + 1) + "'");
 		assertRefused(redrive, "'payload':'" + "a".repeat(20 * MAX_PAYLOAD_SIZE) + "'");

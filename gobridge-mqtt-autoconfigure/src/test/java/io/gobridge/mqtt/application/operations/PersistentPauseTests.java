@@ -66,8 +66,7 @@ class PersistentPauseTests {
 			assertThat(standby.pause("readings", PERSIST).status()).isEqualTo(503);
 			pauseWithOneMessage(old);
 			assertThat(log).contains("route 'readings' is paused by an operator");
-			assertThat(standby.resume("readings").status()).isEqualTo(200);
-			assertThat(log).contains("is resumed on an instance that is not active");
+			assertThat(standby.resume("readings").status()).isEqualTo(503);
 			old.stop();
 			assertPausedUntilResumed(standby.reach("ACTIVE"), "readings");
 			assertThat(log).contains("route 'readings' stays paused", "route 'readings' is resumed by an operator");
