@@ -206,14 +206,11 @@ class KeySpellingTests {
 	}
 
 	@Test
-	void aSessionNamedLikeAProxyKeepsItsVariables() {
-		application(variables("SESSIONS_PLANT_PROXY_URL=" + TWO, "SESSIONS_PLANT_PROXY_USERNAME=meter"),
+	void aVariableOfASessionNamedLikeAProxyIsAmbiguous(CapturedOutput output) {
+		application(variables("SESSIONS_PLANT_PROXY_URL=" + TWO),
 				file("base", "sessions.plant.url=" + ONE, "sessions.plant-proxy.url=" + ONE))
-			.run((context) -> {
-				assertThat(settings(context, "plant-proxy").addresses()).containsExactly(TWO);
-				assertThat(properties(context, "plant-proxy").getUsername()).isEqualTo("meter");
-				assertThat(properties(context, "plant").getProxy().getUrl()).isNull();
-			});
+			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining("sessions.plant.proxy.url"));
+		assertThat(output).contains("SESSIONS_PLANT_PROXY_URL can mean");
 	}
 
 	@Test

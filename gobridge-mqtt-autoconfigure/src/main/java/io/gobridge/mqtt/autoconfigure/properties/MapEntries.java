@@ -250,22 +250,6 @@ public final class MapEntries {
 	}
 
 	/**
-	 * Returns the proxy keys that must not be bound, because their environment variable
-	 * has another meaning too. For example, PLANT_PROXY_URL can be the url of the session
-	 * plant-proxy, or the proxy.url of the session plant. In released versions the
-	 * variable has only the first meaning, and users rely on that.
-	 */
-	List<ConfigurationPropertyName> shadowedKeys() {
-		Predicate<String> ofProxy = (key) -> key.matches(".+\\.sessions\\W.+\\.proxy\\.\\w+");
-		return meanings().values()
-			.stream()
-			.filter((keys) -> !keys.stream().allMatch(ofProxy))
-			.flatMap((keys) -> keys.stream().filter(ofProxy))
-			.map((key) -> ConfigurationPropertyName.adapt(key, '.'))
-			.toList();
-	}
-
-	/**
 	 * Returns an alias for each key that the binder would not find under its entry's
 	 * preferred spelling. If one key of an entry needs an alias, the entry's other keys
 	 * in the same source get aliases too. The binder reads a list from a single source,

@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.autoconfigure.properties;
 
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -43,8 +42,6 @@ public record MapEntryAdvisor(MapEntryCache cache,
 
 		private final Map<ConfigurationPropertyName, Set<EntryName>> entries = new HashMap<>();
 
-		private final Set<ConfigurationPropertyName> shadowed = new HashSet<>();
-
 		private List<MapEntries> maps = List.of();
 
 		private List<ConfiguredKey> removed = List.of();
@@ -66,13 +63,11 @@ public record MapEntryAdvisor(MapEntryCache cache,
 				for (MapEntries map : this.maps) {
 					this.entries.put(ConfigurationPropertyName.of(map.prefix()), Set.copyOf(map.names()));
 					map.ambiguities().forEach(logger::warn);
-					this.shadowed.addAll(map.shadowedKeys());
 				}
 			}
 			Set<EntryName> names = (name.getNumberOfElements() == EntryName.INDEX + 1)
 					? this.entries.get(name.getParent()) : null;
-			boolean skipped = names != null && !names.contains(EntryName.in(name, 1));
-			if (skipped || this.shadowed.contains(name)) {
+			if (names != null && !names.contains(EntryName.in(name, 1))) {
 				return null;
 			}
 			// Do not bind a single value as a whole entry. A key such as sessions.url is

@@ -34,10 +34,7 @@ public record ReplicaKeys(InboxStorage inboxStore, LedgerStorage ledgerStore, De
 		InboxProperties inbox = session.getInbox();
 		Integer receiveMaximum = session.getSession().receiveMaximumOr(replicated ? 60_000 : null);
 		Integer routeWindow = inbox.getRouteWindow();
-		// The preset's route window is 192. If session.receive-maximum is 192 too, the
-		// route window stays unset, as in released versions. It then follows the Receive
-		// Maximum even if a customizer changes that.
-		if (routeWindow == null && replicated && !Objects.equals(receiveMaximum, 192)) {
+		if (routeWindow == null && replicated) {
 			routeWindow = 192;
 		}
 		return new ReplicaKeys(
