@@ -52,13 +52,11 @@ final class InboxMapper {
 			refuseIf(properties.getInbox().getRouteWindow() != null, "inbox.route-window", "set");
 			refuseIf(keys.minQos() == 0, "inbox.min-qos", "0");
 			refuseIf(keys.isolateFailures(), "route.isolate-failures", "true");
-			refuseIf(keys.keepReceiving(), "shutdown.keep-receiving", "true");
 			return RouterSettings.Inbox.off(maxSize);
 		}
 		return bypassed ? new RouterSettings.Inbox(false, maxSize, true)
 				: new RouterSettings.Inbox(true, maxSize, false, keys.minQos(), keys.isolateFailures(),
-						keys.keepReceiving(), replicas.isReplicated(),
-						Objects.requireNonNullElse(replicas.routeWindow(), narrowWindow),
+						replicas.isReplicated(), Objects.requireNonNullElse(replicas.routeWindow(), narrowWindow),
 						(failoverBuffer != null) ? failoverBuffer.toBytes() : null);
 	}
 

@@ -11,7 +11,7 @@ import io.gobridge.mqtt.RunsOn;
 public interface ContinuedIntake {
 
 	/**
-	 * Whether the session is configured to keep receiving while it stops. If not, no
+	 * Whether the session has an inbox, and so keeps receiving while it stops. If not, no
 	 * other method of this interface is called.
 	 */
 	boolean keepsReceiving();

@@ -26,9 +26,9 @@ class DefaultPresetTests {
 	@Test
 	void aPropertyThatIsSetWins() {
 		assertThat(PresetKeys.of(bind("inbox.enabled=false")))
-			.isEqualTo(new PresetKeys(false, 1, false, false, OnLocked.WAIT, true));
+			.isEqualTo(new PresetKeys(false, 1, false, OnLocked.WAIT, true));
 		assertThat(PresetKeys.of(bind("route.isolate-failures=false", "store.on-locked=fail")))
-			.isEqualTo(new PresetKeys(true, 0, false, true, OnLocked.FAIL, true));
+			.isEqualTo(new PresetKeys(true, 0, false, OnLocked.FAIL, true));
 	}
 
 	@Test

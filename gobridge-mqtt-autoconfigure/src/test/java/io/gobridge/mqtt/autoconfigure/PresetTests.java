@@ -36,15 +36,15 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
  */
 class PresetTests {
 
-	private static final PresetKeys RELEASED = new PresetKeys(false, 1, false, false, OnLocked.FAIL, false);
+	private static final PresetKeys NONE = new PresetKeys(false, 1, false, OnLocked.FAIL, false);
 
-	private static final PresetKeys RESILIENT = new PresetKeys(true, 0, true, true, OnLocked.WAIT, true);
+	private static final PresetKeys RESILIENT = new PresetKeys(true, 0, true, OnLocked.WAIT, true);
 
 	@Test
 	void noneHasNoInboxUnlessItIsSwitchedOn() {
-		assertThat(PresetKeys.of(bind("preset=none"))).isEqualTo(RELEASED);
+		assertThat(PresetKeys.of(bind("preset=none"))).isEqualTo(NONE);
 		assertThat(map(bind("preset=none", "inbox.enabled=true")).router().inbox())
-			.isEqualTo(new RouterSettings.Inbox(true, 1 << 30, false, 1, false, false, false, 192, null));
+			.isEqualTo(new RouterSettings.Inbox(true, 1 << 30, false, 1, false, false, 192, null));
 	}
 
 	@Test
@@ -53,7 +53,7 @@ class PresetTests {
 		assertThat(PresetKeys.of(properties)).isEqualTo(RESILIENT);
 		EngineSettings settings = map(properties);
 		assertThat(settings.router().inbox())
-			.isEqualTo(new RouterSettings.Inbox(true, 1 << 30, false, 0, true, true, false, 192, null));
+			.isEqualTo(new RouterSettings.Inbox(true, 1 << 30, false, 0, true, false, 192, null));
 		assertThat(settings.router().outages().http()).isTrue();
 		assertThat(settings.stores().onLocked()).isEqualTo(OnLocked.WAIT);
 	}
@@ -75,8 +75,8 @@ class PresetTests {
 	@Test
 	void aKeyThatIsSetWinsEvenWithItsDefaultValue() {
 		assertThat(PresetKeys.of(bind("preset=resilient", "inbox.min-qos=1", "route.isolate-failures=false",
-				"shutdown.keep-receiving=false", "store.on-locked=fail", "route.http-outages=false")))
-			.isEqualTo(new PresetKeys(true, 1, false, false, OnLocked.FAIL, false));
+				"store.on-locked=fail", "route.http-outages=false")))
+			.isEqualTo(new PresetKeys(true, 1, false, OnLocked.FAIL, false));
 	}
 
 	@Test
@@ -84,15 +84,15 @@ class PresetTests {
 		MqttProperties properties = bind("preset=resilient", "sessions.a.url=mqtt://localhost",
 				"sessions.b.preset=none", "sessions.c.inbox.enabled=false");
 		assertThat(PresetKeys.of(properties.connection("a"))).isEqualTo(RESILIENT);
-		assertThat(PresetKeys.of(properties.connection("b"))).isEqualTo(RELEASED);
+		assertThat(PresetKeys.of(properties.connection("b"))).isEqualTo(NONE);
 		assertThat(PresetKeys.of(properties.connection("c")))
-			.isEqualTo(new PresetKeys(false, 1, false, false, OnLocked.WAIT, true));
+			.isEqualTo(new PresetKeys(false, 1, false, OnLocked.WAIT, true));
 	}
 
 	@Test
 	void anInheritedKeyWinsOverThePresetOfOneSession() {
 		MqttProperties properties = bind("preset=none", "inbox.min-qos=1", "sessions.a.preset=resilient");
-		assertThat(PresetKeys.of(properties)).isEqualTo(RELEASED);
+		assertThat(PresetKeys.of(properties)).isEqualTo(NONE);
 		assertThat(PresetKeys.of(properties.connection("a")).minQos()).isOne();
 		assertThat(PresetKeys.of(properties.connection("a")).isolateFailures()).isTrue();
 	}
@@ -101,7 +101,6 @@ class PresetTests {
 	@CsvSource(delimiter = '|', textBlock = """
 			inbox.min-qos           | 0    | preset=resilient
 			route.isolate-failures  | true | preset=resilient
-			shutdown.keep-receiving | true | preset=resilient
 			inbox.min-qos           | 2    | Set it to 0
 			inbox.min-qos           | -1   | Set it to 0
 			""")
@@ -142,8 +141,7 @@ class PresetTests {
 		assertThat(ReplicaKeys
 			.of(bind("preset=replicated", "inbox.store=embedded", "ledger.store=embedded", "dead-letter.store=embedded",
 					"session.receive-maximum=192", "publish.own-connection=false", "route.transaction-idle-timeout=0")))
-			.isEqualTo(ReplicaKeys.of(bind("session.receive-maximum=192")))
-			.isEqualTo(ReplicaKeys.of(bind("preset=resilient", "session.receive-maximum=192")));
+			.isEqualTo(ReplicaKeys.of(bind("session.receive-maximum=192", "inbox.route-window=192")));
 	}
 
 	@ParameterizedTest

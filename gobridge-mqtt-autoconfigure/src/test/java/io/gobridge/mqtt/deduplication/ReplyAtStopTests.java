@@ -80,11 +80,9 @@ class ReplyAtStopTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "false,false,true", "false,false,false", "true,false,true", "true,false,false", "true,true,true",
-			"true,true,false" })
-	void keepsAReplyThatTheBrokerDoesNotAcknowledge(boolean inbox, boolean keepReceiving, boolean connectionBreaks) {
-		ApplicationContextRunner application = application(inbox)
-			.withPropertyValues("gobridge.mqtt.shutdown.keep-receiving=" + keepReceiving);
+	@CsvSource({ "false,true", "false,false", "true,true", "true,false" })
+	void keepsAReplyThatTheBrokerDoesNotAcknowledge(boolean inbox, boolean connectionBreaks) {
+		ApplicationContextRunner application = application(inbox);
 		application.run((context) -> {
 			MqttSession session = request(context, "deduplicated", 1);
 			leaveReplyUnanswered();

@@ -168,9 +168,9 @@ class PropertiesPageTests {
 		session.setPreset(Preset.NONE);
 		PresetKeys keys = PresetKeys.of(session);
 		return Map.of("inbox.enabled", keys.inbox(), "inbox.min-qos", keys.minQos(), "route.isolate-failures",
-				keys.isolateFailures(), "route.http-outages", keys.httpOutages(), "shutdown.keep-receiving",
-				keys.keepReceiving(), "store.on-locked", keys.onLocked().name().toLowerCase(Locale.ROOT),
-				"session.receive-maximum", session.getSession().getReceiveMaximum());
+				keys.isolateFailures(), "route.http-outages", keys.httpOutages(), "store.on-locked",
+				keys.onLocked().name().toLowerCase(Locale.ROOT), "session.receive-maximum",
+				session.getSession().getReceiveMaximum());
 	}
 
 	private static String type(String type) {

@@ -874,8 +874,8 @@ final class InboxRun implements HandlerCalls.Host {
 	}
 
 	/**
-	 * Stops as {@code shutdown.keep-receiving} does, first the handlers and then the
-	 * receiving, with traffic between the steps.
+	 * Stops as a closing application does, first the handlers and then the receiving,
+	 * with traffic between the steps.
 	 */
 	private void windDownWhileReceiving() {
 		Router router = this.process.router;

@@ -23,8 +23,8 @@ public class ConnectionProperties {
 	/**
 	 * A set of defaults; any property that you set wins. 'resilient' stands for
 	 * inbox.enabled=true, inbox.min-qos=0, route.isolate-failures=true,
-	 * route.http-outages=true, store.on-locked=wait and shutdown.keep-receiving=true.
-	 * 'replicated' adds inbox.store=jdbc, ledger.store=jdbc, dead-letter.store=jdbc,
+	 * route.http-outages=true and store.on-locked=wait. 'replicated' adds
+	 * inbox.store=jdbc, ledger.store=jdbc, dead-letter.store=jdbc,
 	 * session.receive-maximum=60000, inbox.route-window=192, publish.own-connection=true
 	 * and route.transaction-idle-timeout=30s. With 'none', there is no inbox. That is the
 	 * default of an ephemeral session.

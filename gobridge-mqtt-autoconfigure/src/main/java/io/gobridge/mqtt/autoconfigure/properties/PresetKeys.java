@@ -12,12 +12,10 @@ import io.gobridge.mqtt.session.SessionMode;
  * @param inbox {@code inbox.enabled}
  * @param minQos {@code inbox.min-qos}
  * @param isolateFailures {@code route.isolate-failures}
- * @param keepReceiving {@code shutdown.keep-receiving}
  * @param onLocked {@code store.on-locked}
  * @param httpOutages {@code route.http-outages}
  */
-public record PresetKeys(boolean inbox, int minQos, boolean isolateFailures, boolean keepReceiving, OnLocked onLocked,
-		boolean httpOutages) {
+public record PresetKeys(boolean inbox, int minQos, boolean isolateFailures, OnLocked onLocked, boolean httpOutages) {
 
 	public static PresetKeys of(ConnectionProperties session) {
 		return of(session, session.getSession().getMode());
@@ -31,7 +29,6 @@ public record PresetKeys(boolean inbox, int minQos, boolean isolateFailures, boo
 		boolean resilientInbox = resilient && inbox;
 		return new PresetKeys(inbox, Objects.requireNonNullElse(session.getInbox().getMinQos(), resilientInbox ? 0 : 1),
 				Objects.requireNonNullElse(route.getIsolateFailures(), resilientInbox),
-				Objects.requireNonNullElse(session.getShutdown().getKeepReceiving(), resilientInbox),
 				Objects.requireNonNullElse(session.getStore().getOnLocked(), resilient ? OnLocked.WAIT : OnLocked.FAIL),
 				Objects.requireNonNullElse(route.getHttpOutages(), resilient));
 	}

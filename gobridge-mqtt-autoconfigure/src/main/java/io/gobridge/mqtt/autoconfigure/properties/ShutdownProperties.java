@@ -3,8 +3,6 @@ package io.gobridge.mqtt.autoconfigure.properties;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 
-import org.jspecify.annotations.Nullable;
-
 import org.springframework.boot.convert.DurationUnit;
 
 /**
@@ -20,26 +18,12 @@ public final class ShutdownProperties {
 	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration drainTimeout = Duration.ofSeconds(25);
 
-	/**
-	 * Whether a closing application receives into its inbox until its handlers and web
-	 * server have finished. Needs an inbox.
-	 */
-	private @Nullable Boolean keepReceiving;
-
 	public Duration getDrainTimeout() {
 		return this.drainTimeout;
 	}
 
 	public void setDrainTimeout(Duration drainTimeout) {
 		this.drainTimeout = drainTimeout;
-	}
-
-	public @Nullable Boolean getKeepReceiving() {
-		return this.keepReceiving;
-	}
-
-	public void setKeepReceiving(@Nullable Boolean keepReceiving) {
-		this.keepReceiving = keepReceiving;
 	}
 
 }

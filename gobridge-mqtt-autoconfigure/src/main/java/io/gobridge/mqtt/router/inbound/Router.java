@@ -443,7 +443,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 
 	@Override
 	public boolean keepsReceiving() {
-		return isInboxEnabled() && this.context.settings().inbox().keepReceiving();
+		return isInboxEnabled();
 	}
 
 	/**
@@ -569,8 +569,8 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	}
 
 	/**
-	 * An interrupted handler may still commit its key. With {@code keep-receiving} it was
-	 * waited for before the DISCONNECT.
+	 * An interrupted handler may still commit its key. With an inbox it was waited for
+	 * before the DISCONNECT.
 	 */
 	private boolean mayStillReply() {
 		return this.deadLetters != null && !keepsReceiving()

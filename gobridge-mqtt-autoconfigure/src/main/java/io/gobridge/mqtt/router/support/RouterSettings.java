@@ -88,14 +88,13 @@ public record RouterSettings(String session, boolean durable, int receiveMaximum
 	 * @param bypassed whether it is off only for a test, so that its defaults still apply
 	 * @param minQos the lowest QoS that is written to it, unless the route says otherwise
 	 * @param isolateFailures whether a failing message holds back only its own order key
-	 * @param keepReceiving whether it takes messages while a closing application drains
 	 * @param shared whether it is in a database, for replicas that elect a leader
 	 * @param routeWindow the window of each route, or {@code null} for the Receive
 	 * Maximum
 	 * @param failoverBuffer in bytes, or {@code null} for the default
 	 */
 	public record Inbox(boolean enabled, long maxSize, boolean bypassed, int minQos, boolean isolateFailures,
-			boolean keepReceiving, boolean shared, @Nullable Integer routeWindow, @Nullable Long failoverBuffer) {
+			boolean shared, @Nullable Integer routeWindow, @Nullable Long failoverBuffer) {
 
 		private static final long LEAST_SIZE = 1L << 20;
 
@@ -106,13 +105,12 @@ public record RouterSettings(String session, boolean durable, int receiveMaximum
 
 		/** With the defaults of the keys that build on it. */
 		public Inbox(boolean enabled, long maxSize, boolean bypassed) {
-			this(enabled, maxSize, bypassed, 1, false, false);
+			this(enabled, maxSize, bypassed, 1, false);
 		}
 
 		/** On a disk, with the window of the session. */
-		public Inbox(boolean enabled, long maxSize, boolean bypassed, int minQos, boolean isolateFailures,
-				boolean keepReceiving) {
-			this(enabled, maxSize, bypassed, minQos, isolateFailures, keepReceiving, false, null, null);
+		public Inbox(boolean enabled, long maxSize, boolean bypassed, int minQos, boolean isolateFailures) {
+			this(enabled, maxSize, bypassed, minQos, isolateFailures, false, null, null);
 		}
 
 		/** No inbox. One that an earlier start has left is drained. */

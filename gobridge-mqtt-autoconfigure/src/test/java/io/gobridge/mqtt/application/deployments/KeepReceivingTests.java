@@ -49,8 +49,8 @@ import org.springframework.context.SmartLifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests {@code shutdown.keep-receiving} on a stock Mosquitto: a closing application keeps
- * storing messages in its inbox, for the next instance to handle.
+ * Tests on a stock Mosquitto that a closing application keeps storing messages in its
+ * inbox, for the next instance to handle.
  */
 @EnabledIfMosquitto
 @Timeout(180)

@@ -145,13 +145,11 @@ class Qos0KeysTests {
 			});
 	}
 
-	@ParameterizedTest
-	@ValueSource(booleans = { true, false })
-	void stopInTheMidstOfTrafficStoresWhatWasRead(boolean keepReceiving) {
+	@Test
+	void stopInTheMidstOfTrafficStoresWhatWasRead() {
 		AtomicBoolean sending = new AtomicBoolean(true);
 		AtomicReference<Router> router = new AtomicReference<>();
-		ApplicationContextRunner application = application("preset=resilient", "session.mode=ephemeral",
-				"shutdown.keep-receiving=" + keepReceiving);
+		ApplicationContextRunner application = application("preset=resilient", "session.mode=ephemeral");
 		CompletableFuture<Void> traffic = CompletableFuture.runAsync(() -> {
 			for (int number = 0; sending.get(); number++) {
 				device.publish(this.site + "/readings", 0, Integer.toString(number));

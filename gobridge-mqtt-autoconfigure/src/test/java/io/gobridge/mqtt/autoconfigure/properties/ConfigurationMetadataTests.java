@@ -164,7 +164,6 @@ class ConfigurationMetadataTests {
 		table.put("preset", "resilient");
 		table.put("route.http-outages", "true");
 		table.put("route.isolate-failures", "true");
-		table.put("shutdown.keep-receiving", "true");
 		table.put("store.on-locked", "wait");
 		table.put("inbox.max-size", "1GB");
 		table.put("route.max-redeliveries", "3");

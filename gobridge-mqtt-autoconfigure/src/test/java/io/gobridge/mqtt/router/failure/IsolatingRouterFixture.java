@@ -141,7 +141,7 @@ abstract class IsolatingRouterFixture extends InboxRouterFixture {
 			.losses(this.losses)
 			.onFailure(OnFailure.DEAD_LETTER)
 			.retry(new RouterSettings.Retry(3, Duration.ofMillis(500), 2, Duration.ofSeconds(10)))
-			.inbox(new RouterSettings.Inbox(true, maxSize(), false, 1, true, false))
+			.inbox(new RouterSettings.Inbox(true, maxSize(), false, 1, true))
 			.outages(new RouterSettings.Outages(usual.onOutage(), List.of(), timeout, usual.testInterval(), false))
 			.hourlyLimit(this.hourlyLimit);
 	}

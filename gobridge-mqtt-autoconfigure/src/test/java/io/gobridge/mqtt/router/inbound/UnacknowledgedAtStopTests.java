@@ -49,7 +49,7 @@ class UnacknowledgedAtStopTests extends RouterFixture {
 	@CsvSource({ "false, INFO", "true, WARN" })
 	void whatComesInTheMomentOfAHandoverIsAWarningOnlyIfTheSessionWasDegraded(boolean degraded, String level,
 			CapturedOutput log) {
-		this.inbox = new RouterSettings.Inbox(true, 1 << 30, false, 1, false, true);
+		this.inbox = new RouterSettings.Inbox(true, 1 << 30, false, 1, false);
 		this.router = router(AckOrder.RECEIVED, 8);
 		InboundFlow.OfEpoch epoch = open(1, false);
 		if (degraded) {

@@ -20,7 +20,7 @@ public abstract class InboxQos0Fixture extends InboxRouterFixture {
 
 	@BeforeEach
 	void takeQos0() {
-		this.settings = new RouterSettings.Inbox(true, SIZE, false, 0, false, false);
+		this.settings = new RouterSettings.Inbox(true, SIZE, false, 0, false);
 	}
 
 	@Override

@@ -65,7 +65,7 @@ class InboxQos0Tests extends InboxQos0Fixture {
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 1 })
 	void routeOverridesTheSession(int ofSession) {
-		this.settings = new RouterSettings.Inbox(true, SIZE, false, ofSession, false, false);
+		this.settings = new RouterSettings.Inbox(true, SIZE, false, ofSession, false);
 		this.inboxMinQos.put((ofSession == 0) ? "live" : "stored", 1 - ofSession);
 		deploy(running("live", "a"), running("stored", "a"));
 		receiveQos0("a", numbers(MANY));

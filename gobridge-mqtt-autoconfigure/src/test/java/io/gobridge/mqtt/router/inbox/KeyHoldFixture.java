@@ -53,7 +53,7 @@ abstract class KeyHoldFixture extends InboxRouterFixture {
 		return super.builder(receiveMaximum).receiveMaximum(this.window)
 			.maxRedeliveries(Integer.MAX_VALUE)
 			.memory(new InboundMemory(this.sessions))
-			.inbox(new RouterSettings.Inbox(true, maxSize(), false, 1, this.isolate, false));
+			.inbox(new RouterSettings.Inbox(true, maxSize(), false, 1, this.isolate));
 	}
 
 	/**

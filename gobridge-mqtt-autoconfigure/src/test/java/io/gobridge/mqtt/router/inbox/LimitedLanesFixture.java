@@ -43,7 +43,7 @@ abstract class LimitedLanesFixture extends InboxRouterFixture {
 
 	@Override
 	RouterSettings.Inbox inboxSettings() {
-		return new RouterSettings.Inbox(true, maxSize(), false, 1, this.isolates, false);
+		return new RouterSettings.Inbox(true, maxSize(), false, 1, this.isolates);
 	}
 
 	@Override

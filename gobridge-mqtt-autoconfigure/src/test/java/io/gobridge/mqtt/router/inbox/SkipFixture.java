@@ -52,7 +52,7 @@ abstract class SkipFixture extends InboxRouterFixture {
 
 	@Override
 	RouterSettings.Inbox inboxSettings() {
-		return new RouterSettings.Inbox(true, maxSize(), false, 1, this.isolate, false);
+		return new RouterSettings.Inbox(true, maxSize(), false, 1, this.isolate);
 	}
 
 	/** Blocks until {@link #endHangs()} is called, ignoring interrupts. */
