@@ -4,9 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Selects dead letters by a {@link DeadLetterFilter}, and by further conditions on their
- * exception and route. These conditions are kept out of the filter for compatibility. An
- * existing {@link MqttDeadLetters} implementation would ignore new fields of the filter,
- * and select too many dead letters.
+ * exception and route. These conditions are not in the filter, since an application's own
+ * {@link MqttDeadLetters} could ignore them there, and select too many dead letters.
  *
  * @param filter the conditions on session, route, code, topic and time
  * @param exceptionClass the full name of the exception's class; subclasses do not match

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * With replicas, each leader records the arrival time of its oldest unhandled message
  * once a minute. A replica deletes no key while the leader of one of its sessions has not
- * recorded that time. That happens if the leader runs an earlier release, has no route
- * with {@code deduplicateBy}, or has led for less than two minutes. With a topology
- * provider, no key is deleted until the provider has answered once.
+ * recorded that time. That happens if the leader has no route with {@code deduplicateBy},
+ * or has led for less than two minutes. With a topology provider, no key is deleted until
+ * the provider has answered once.
  */
 final class ExpiryCutoff {
 
