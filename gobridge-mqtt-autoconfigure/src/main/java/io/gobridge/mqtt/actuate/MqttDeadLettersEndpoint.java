@@ -114,35 +114,6 @@ public final class MqttDeadLettersEndpoint {
 	}
 
 	/**
-	 * Lists or exports dead letters, whatever their exception.
-	 * @param security the caller
-	 * @param session only those of this session
-	 * @param route only those of this route
-	 * @param code only those with this code
-	 * @param topicFilter only those whose topic matches this filter
-	 * @param from only those that failed then or later
-	 * @param until only those that failed before
-	 * @param after the identifier of the last one on the previous page
-	 * @param limit how many at most; 100 by default
-	 * @param format {@code lines} for an export
-	 * @return the same responses as the operation
-	 */
-	public WebEndpointResponse<Object> list(SecurityContext security, @Nullable String session, @Nullable String route,
-			@Nullable DeadLetterCode code, @Nullable String topicFilter, @Nullable OffsetDateTime from,
-			@Nullable OffsetDateTime until, @Nullable String after, @Nullable Integer limit, @Nullable String format) {
-		return list(security, session, route, code, topicFilter, from, until, after, limit, format, null, null, null);
-	}
-
-	/**
-	 * Lists a page of all dead letters, as an anonymous caller sees it.
-	 * @deprecated use {@link MqttDeadLetters}
-	 */
-	@Deprecated
-	public WebEndpointResponse<Object> list(@Nullable String after, @Nullable Integer limit) {
-		return list(SecurityContext.NONE, null, null, null, null, null, null, after, limit, null);
-	}
-
-	/**
 	 * Shows one dead letter with its message.
 	 * @param security the caller
 	 * @param id the identifier of the dead letter
@@ -151,31 +122,6 @@ public final class MqttDeadLettersEndpoint {
 	 */
 	public WebEndpointResponse<Object> show(SecurityContext security, String id) {
 		return guarded(() -> this.listing.one(security, id));
-	}
-
-	/**
-	 * Shows one dead letter, or the summary.
-	 * @param security the caller
-	 * @param id the identifier of a dead letter, or {@code summary}, to which the filters
-	 * apply
-	 * @param session only those of this session
-	 * @param route only those of this route
-	 * @param code only those with this code
-	 * @param topicFilter only those whose topic matches this filter
-	 * @param from only those that failed then or later
-	 * @param until only those that failed before
-	 * @param exceptionClass only those with exactly this exception class
-	 * @param without only those without a {@code route}, an {@code exceptionClass}, or
-	 * both, separated by a comma
-	 * @return 200 with the dead letter, or with the {@code groups}, largest first; 400
-	 * for an invalid filter; 404 if there is no such dead letter; 503 if a store cannot
-	 * be read
-	 */
-	public WebEndpointResponse<Object> show(SecurityContext security, String id, @Nullable String session,
-			@Nullable String route, @Nullable DeadLetterCode code, @Nullable String topicFilter,
-			@Nullable OffsetDateTime from, @Nullable OffsetDateTime until, @Nullable String exceptionClass,
-			@Nullable String without) {
-		return show(security, id, session, route, code, topicFilter, from, until, exceptionClass, without, null);
 	}
 
 	/**
@@ -245,49 +191,6 @@ public final class MqttDeadLettersEndpoint {
 	 * @param from only those that failed then or later
 	 * @param until only those that failed before
 	 * @param rate how many a second at most; by default 100, or 10 000 when deleting
-	 * @return 202 with the run; 400 for an invalid action, filter or rate; 404 if there
-	 * is no run to stop; 409 if one is under way already; 503 if a store cannot be read
-	 */
-	public WebEndpointResponse<Object> actOnMany(SecurityContext security, String action, @Nullable String session,
-			@Nullable String route, @Nullable DeadLetterCode code, @Nullable String topicFilter,
-			@Nullable OffsetDateTime from, @Nullable OffsetDateTime until, @Nullable Integer rate) {
-		return actOnMany(security, action, session, route, code, topicFilter, from, until, rate, null);
-	}
-
-	/**
-	 * Starts redriving or deleting many, or stops that.
-	 * @param security the caller
-	 * @param action {@code redrive}, {@code delete} or {@code stop}
-	 * @param session only those of this session
-	 * @param route only those of this route
-	 * @param code only those with this code
-	 * @param topicFilter only those whose topic matches this filter
-	 * @param from only those that failed then or later
-	 * @param until only those that failed before
-	 * @param rate how many a second at most; by default 100, or 10 000 when deleting
-	 * @param targetRoute the route to redrive them to instead of their own
-	 * @return 202 with the run; 400 for an invalid action, filter or rate; 404 if there
-	 * is no run to stop; 409 if one is under way already; 503 if a store cannot be read
-	 */
-	public WebEndpointResponse<Object> actOnMany(SecurityContext security, String action, @Nullable String session,
-			@Nullable String route, @Nullable DeadLetterCode code, @Nullable String topicFilter,
-			@Nullable OffsetDateTime from, @Nullable OffsetDateTime until, @Nullable Integer rate,
-			@Nullable String targetRoute) {
-		return actOnMany(security, action, session, route, code, topicFilter, from, until, rate, targetRoute, null,
-				null);
-	}
-
-	/**
-	 * Starts redriving or deleting many, or stops that.
-	 * @param security the caller
-	 * @param action {@code redrive}, {@code delete} or {@code stop}
-	 * @param session only those of this session
-	 * @param route only those of this route
-	 * @param code only those with this code
-	 * @param topicFilter only those whose topic matches this filter
-	 * @param from only those that failed then or later
-	 * @param until only those that failed before
-	 * @param rate how many a second at most; by default 100, or 10 000 when deleting
 	 * @param targetRoute the route to redrive them to instead of their own
 	 * @param exceptionClass only those with exactly this exception class
 	 * @param without only those without a {@code route}, an {@code exceptionClass}, or
@@ -338,18 +241,7 @@ public final class MqttDeadLettersEndpoint {
 	 */
 	@WriteOperation
 	public WebEndpointResponse<Object> act(@Selector String id, @Selector String action) {
-		return redrive(id, action, null);
-	}
-
-	/**
-	 * Like {@link #act}, to another route.
-	 * @param id the identifier of the dead letter
-	 * @param action {@code redrive}
-	 * @param targetRoute the route to redrive it to instead of its own
-	 * @return the same responses as {@link #act}
-	 */
-	public WebEndpointResponse<Object> redrive(String id, String action, @Nullable String targetRoute) {
-		return redrive(SecurityContext.NONE, id, action, targetRoute, null, null);
+		return redrive(SecurityContext.NONE, id, action, null, null, null);
 	}
 
 	/**

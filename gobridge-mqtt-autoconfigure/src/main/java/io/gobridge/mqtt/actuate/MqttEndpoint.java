@@ -138,20 +138,8 @@ public final class MqttEndpoint {
 	}
 
 	/**
-	 * Shows how far a session has drained.
-	 * @param session the name of the session
-	 * @param action {@code drain}
-	 * @return its state and what is left, 503 in a standby, or {@code null} if there is
-	 * no such session or action
-	 */
-	public @Nullable Object progress(String session, String action) {
-		MqttSessionParts parts = this.sessions.find(session);
-		return (parts != null && "drain".equals(action)) ? new DrainOperation(parts, this.retirements).show() : null;
-	}
-
-	/**
-	 * Tells which routes would get a message on a topic, or shows a {@link #progress}.
-	 * They share an operation because Actuator has no fixed path segments.
+	 * Tells which routes would get a message on a topic, or shows how far a session has
+	 * drained. They share an operation because Actuator has no fixed path segments.
 	 * @param session the name of the session
 	 * @param action {@code match} or {@code drain}
 	 * @param topic the topic name to match
@@ -162,41 +150,15 @@ public final class MqttEndpoint {
 	@ReadOperation
 	public @Nullable Object inspect(@Selector String session, @Selector String action, @Nullable String topic) {
 		MqttSessionParts parts = this.sessions.find(session);
-		return (parts != null && "match".equals(action))
-				? Responses.onLeader(parts, () -> new MatchOperation(parts).run(topic)) : progress(session, action);
+		if (parts != null && "match".equals(action)) {
+			return Responses.onLeader(parts, () -> new MatchOperation(parts).run(topic));
+		}
+		return (parts != null && "drain".equals(action)) ? new DrainOperation(parts, this.retirements).show() : null;
 	}
 
 	/**
-	 * Lists the messages that a route has not settled, oldest first, or exports them.
-	 * @param security the caller
-	 * @param session the name of the session
-	 * @param kind {@code routes}
-	 * @param id the id of the route, which may no longer exist; or {@code -}
-	 * @param action {@code backlog}
-	 * @param route the id of the route if the path has {@code -}
-	 * @param after the id of the last message on the previous page
-	 * @param limit how many a page has at most; 100 by default
-	 * @param topicFilter only those whose topic matches this filter
-	 * @param olderThan only those that were received before then
-	 * @param format {@code lines} for all of them, one JSON object per line; omit it for
-	 * a page
-	 * @param values {@code required} to refuse an export with masked values
-	 * @return 200 with {@code messages} and {@code next}, the {@code after} of the next
-	 * page or {@code null}; 400 for an invalid field; 403 if required values are masked;
-	 * 404 if there is no such session, route or backlog; 409 without an open inbox; 503
-	 * if it cannot be read
-	 */
-	public WebEndpointResponse<Object> backlog(SecurityContext security, String session, String kind, String id,
-			String action, @Nullable String route, @Nullable String after, @Nullable Integer limit,
-			@Nullable String topicFilter, @Nullable OffsetDateTime olderThan, @Nullable String format,
-			@Nullable String values) {
-		return list(security, session, kind, id, action, route, after, limit, topicFilter, olderThan, format, values,
-				null);
-	}
-
-	/**
-	 * Lists a route's {@link #backlog}, its recent messages with the newest first, or its
-	 * topics with the longest silence first.
+	 * Lists a route's backlog with the oldest first, its recent messages with the newest
+	 * first, or its topics with the longest silence first.
 	 * @param security the caller
 	 * @param session the name of the session
 	 * @param kind {@code routes}
@@ -211,8 +173,9 @@ public final class MqttEndpoint {
 	 * @param values {@code required} to refuse an export with masked values
 	 * @param topic for recent messages and topics, only those that match this filter
 	 * @return 200 with {@code messages} or {@code topics}, and {@code next}; 400 for an
-	 * invalid field; 404 if there is no such session, route or action; 409 if traffic is
-	 * not recorded here; 503 in a standby
+	 * invalid field; 403 if required values are masked; 404 if there is no such session,
+	 * route, backlog or action; 409 without an open inbox, or if traffic is not recorded
+	 * here; 503 in a standby, or if the inbox cannot be read
 	 */
 	@ReadOperation
 	public WebEndpointResponse<Object> list(SecurityContext security, @Selector String session, @Selector String kind,
@@ -262,22 +225,7 @@ public final class MqttEndpoint {
 	 */
 	@WriteOperation
 	public WebEndpointResponse<Object> act(@Selector String session, @Selector String action) {
-		return confirm(session, action, null, null, null);
-	}
-
-	/**
-	 * Calls {@link #confirm(String, String, String, String, Boolean, Boolean)} without
-	 * {@code lastReplica}.
-	 * @param session the name of the session
-	 * @param action {@code purge} or {@code drain}
-	 * @param confirm the client identifier of the session to be ended or drained
-	 * @param broker the address of its broker, if it is not that of the named session
-	 * @param discardMessages whether the messages that wait in it may be thrown away
-	 * @return the response of that method
-	 */
-	public WebEndpointResponse<Object> confirm(String session, String action, @Nullable String confirm,
-			@Nullable String broker, @Nullable Boolean discardMessages) {
-		return confirm(session, action, confirm, broker, discardMessages, null);
+		return confirm(session, action, null, null, null, null);
 	}
 
 	/**
@@ -367,28 +315,7 @@ public final class MqttEndpoint {
 	@WriteOperation
 	public WebEndpointResponse<Object> actOnRoute(@Selector String session, @Selector String kind, @Selector String id,
 			@Selector String action) {
-		return changeRoute(session, kind, id, action, null, null, null, null, null, null);
-	}
-
-	/**
-	 * Changes a route or its backlog, like a request without {@code persist}.
-	 * @param session the name of the session
-	 * @param kind {@code routes}
-	 * @param id the id of the route, or {@code -}
-	 * @param action what to do
-	 * @param route the id of the route if the path has {@code -}
-	 * @param message the id of the message to skip
-	 * @param topicFilter discards only the messages whose topic matches this filter
-	 * @param olderThan discards only those that were received before then
-	 * @param confirm the token with which the same request for a discard was answered
-	 * @param targetRoute the route to move the backlog to
-	 * @return the answer to that request
-	 */
-	public WebEndpointResponse<Object> changeRoute(String session, String kind, String id, String action,
-			@Nullable String route, @Nullable String message, @Nullable String topicFilter,
-			@Nullable OffsetDateTime olderThan, @Nullable String confirm, @Nullable String targetRoute) {
-		return changeRoute(session, kind, id, action, route, message, topicFilter, olderThan, confirm, targetRoute,
-				null);
+		return changeRoute(session, kind, id, action, null, null, null, null, null, null, null);
 	}
 
 	/**

@@ -10,18 +10,15 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionSet;
-import io.gobridge.mqtt.session.event.MqttReconciledEvent;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
-
-import org.springframework.context.ApplicationListener;
 
 /**
  * The meters of all sessions. They read counters that exist anyway; a topic is never a
  * tag. The meters of a session or route come and go with it, and all are removed when the
  * application closes, even from registries that outlive it.
  */
-public final class MqttMeters implements MeterBinder, ApplicationListener<MqttReconciledEvent>, AutoCloseable {
+public final class MqttMeters implements MeterBinder, AutoCloseable {
 
 	private final SessionSet<MqttSessionParts> sessions;
 
@@ -52,15 +49,6 @@ public final class MqttMeters implements MeterBinder, ApplicationListener<MqttRe
 		BoundRegistry bound = new BoundRegistry(new MetersByRoute(registry));
 		this.registries.add(bound);
 		this.sessions.watch(bound::entered, bound::left);
-	}
-
-	/**
-	 * Has no effect.
-	 * @deprecated a route gets its meters as soon as it is registered
-	 */
-	@Deprecated
-	@Override
-	public void onApplicationEvent(MqttReconciledEvent event) {
 	}
 
 	@Override

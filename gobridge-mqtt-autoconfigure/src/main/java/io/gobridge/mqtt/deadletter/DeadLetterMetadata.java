@@ -52,19 +52,6 @@ public record DeadLetterMetadata(String id, String session, @Nullable String rou
 	}
 
 	/**
-	 * Creates the metadata of an inbound message.
-	 * @deprecated use the canonical constructor
-	 */
-	@Deprecated
-	public DeadLetterMetadata(String id, String session, @Nullable String route, String topic,
-			@Nullable String removedFilter, int qos, boolean retained, int payloadSize, DeadLetterCode code,
-			@Nullable String exceptionClass, @Nullable String exceptionMessage, int attempts, Instant receivedAt,
-			Instant failedAt) {
-		this(id, session, route, topic, removedFilter, qos, retained, payloadSize, code, exceptionClass,
-				exceptionMessage, attempts, receivedAt, failedAt, DeadLetterDirection.IN);
-	}
-
-	/**
 	 * Whether the engine wrote {@link #exceptionMessage()} and quoted no payload,
 	 * correlation data or value of a user property, so that the endpoint shows it to
 	 * everybody.

@@ -46,15 +46,6 @@ public record LedgerHistory(List<LedgerEntry> entries, @Nullable LastSeen lastSe
 
 	/**
 	 * Creates the history of a session that was never seen connected.
-	 * @deprecated use {@link #of(Collection)}
-	 */
-	@Deprecated
-	public LedgerHistory(Collection<LedgerEntry> entries) {
-		this(List.copyOf(entries), null);
-	}
-
-	/**
-	 * Creates the history of a session that was never seen connected.
 	 * @param entries the entries in any order, each filter once
 	 * @return the history
 	 */
@@ -68,17 +59,6 @@ public record LedgerHistory(List<LedgerEntry> entries, @Nullable LastSeen lastSe
 	 */
 	public List<TopicFilter> filters() {
 		return this.entries.stream().map(LedgerEntry::filter).toList();
-	}
-
-	/**
-	 * Returns the filter with a subscription identifier, or {@code null} if none or
-	 * several have it.
-	 * @deprecated use {@link #entries()}
-	 */
-	@Deprecated
-	public @Nullable TopicFilter filter(int identifier) {
-		List<LedgerEntry> matches = this.entries.stream().filter((entry) -> entry.identifier() == identifier).toList();
-		return (identifier != LedgerEntry.NO_IDENTIFIER && matches.size() == 1) ? matches.get(0).filter() : null;
 	}
 
 	/**

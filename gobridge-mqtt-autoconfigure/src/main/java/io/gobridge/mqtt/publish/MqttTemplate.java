@@ -46,15 +46,6 @@ public final class MqttTemplate implements MqttOperations {
 		this.durable = durable;
 	}
 
-	/**
-	 * Creates a template without requests, durable messages or observations.
-	 * @deprecated use the auto-configured template
-	 */
-	@Deprecated
-	public MqttTemplate(OutboundMessages messages, MessageConverter converter) {
-		this(messages, null, converter, PublishObservations.NONE, DurablePublishing.none(messages.session()));
-	}
-
 	@Override
 	public CompletableFuture<PublishResult> publish(String topic, @Nullable Object payload, PublishOptions options) {
 		Objects.requireNonNull(topic, "topic");

@@ -22,13 +22,4 @@ import java.util.List;
 public record MqttRouteSnapshot(String id, String session, List<String> topics, List<String> filters, RouteState state,
 		long handled, long failed, long deadLettered, long dropped, long redelivered, long storedForLater) {
 
-	/**
-	 * Creates a snapshot with nothing dropped, redelivered or stored for later.
-	 * @deprecated use the canonical constructor
-	 */
-	@Deprecated
-	public MqttRouteSnapshot(String id, String session, List<String> topics, List<String> filters, RouteState state,
-			long handled, long failed, long deadLettered) {
-		this(id, session, topics, filters, state, handled, failed, deadLettered, 0, 0, 0);
-	}
 }

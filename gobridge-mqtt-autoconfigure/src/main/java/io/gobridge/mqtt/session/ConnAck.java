@@ -33,19 +33,4 @@ public record ConnAck(ProtocolVersion protocol, boolean sessionPresent, int rece
 		boolean sharedSubscriptionAvailable, @Nullable Integer serverKeepAlive, @Nullable Long sessionExpiry,
 		@Nullable String assignedClientId, @Nullable String reasonString, @Nullable String responseInformation) {
 
-	/**
-	 * Creates an MQTT 5 CONNACK without response information.
-	 * @deprecated use the canonical constructor
-	 */
-	@Deprecated
-	public ConnAck(boolean sessionPresent, int receiveMaximum, int maximumQos, boolean retainAvailable,
-			@Nullable Long maximumPacketSize, int topicAliasMaximum, boolean wildcardSubscriptionAvailable,
-			boolean subscriptionIdentifiersAvailable, boolean sharedSubscriptionAvailable,
-			@Nullable Integer serverKeepAlive, @Nullable Long sessionExpiry, @Nullable String assignedClientId,
-			@Nullable String reasonString) {
-		this(ProtocolVersion.MQTT_5, sessionPresent, receiveMaximum, maximumQos, retainAvailable, maximumPacketSize,
-				topicAliasMaximum, wildcardSubscriptionAvailable, subscriptionIdentifiersAvailable,
-				sharedSubscriptionAvailable, serverKeepAlive, sessionExpiry, assignedClientId, reasonString, null);
-	}
-
 }

@@ -35,20 +35,6 @@ public record ConnectRequest(String uri, ProtocolVersion protocol, String client
 		boolean verifyHostname) {
 
 	/**
-	 * Creates an MQTT 5 request with fixed credentials, which may be sent without TLS.
-	 * @deprecated use the canonical constructor
-	 */
-	@Deprecated
-	public ConnectRequest(String uri, String clientId, boolean cleanStart, long sessionExpiry, int keepAlive,
-			Duration connectTimeout, int receiveMaximum, int maxPayloadSize, @Nullable String username,
-			@Nullable String password, @Nullable Will will, @Nullable SSLSocketFactory sslSocketFactory,
-			boolean verifyHostname) {
-		this(uri, ProtocolVersion.MQTT_5, clientId, cleanStart, sessionExpiry, keepAlive, connectTimeout,
-				receiveMaximum, maxPayloadSize, MqttCredentialsProvider.of(username, password), null, true, will,
-				sslSocketFactory, verifyHostname);
-	}
-
-	/**
 	 * What a session asks for, with its current TLS material.
 	 * @param settings the settings of the session
 	 * @param address which of its addresses
@@ -62,24 +48,6 @@ public record ConnectRequest(String uri, ProtocolVersion protocol, String client
 				settings.maxPayloadSize(), settings.credentials(), settings.authenticator(),
 				settings.allowPlaintextCredentials(), settings.will(), settings.sslSocketFactory().get(),
 				settings.verifyHostname());
-	}
-
-	/**
-	 * Asks the credentials provider for the user name, which may block.
-	 * @deprecated use {@link #credentials()}
-	 */
-	@Deprecated
-	public @Nullable String username() {
-		return ((CredentialsBridge) this.credentials::credentials).current().username();
-	}
-
-	/**
-	 * Asks the credentials provider for the password, which may block.
-	 * @deprecated use {@link #credentials()}
-	 */
-	@Deprecated
-	public @Nullable String password() {
-		return ((CredentialsBridge) this.credentials::credentials).current().password();
 	}
 
 	/**

@@ -7,7 +7,7 @@ import org.springframework.util.StringUtils;
 /**
  * Credentials that never change.
  */
-record FixedCredentials(MqttCredentials credentials) implements CredentialsBridge {
+record FixedCredentials(MqttCredentials credentials) implements MqttCredentialsProvider {
 
 	private static final FixedCredentials NONE = new FixedCredentials(MqttCredentials.NONE);
 

@@ -7,7 +7,6 @@ import java.util.function.Supplier;
 
 import javax.net.ssl.SSLSocketFactory;
 
-import kotlin.internal.LowPriorityInOverloadResolution;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,33 +105,6 @@ public record SessionSettings(String name, SessionMode mode, SessionProtocol pro
 		if (drainTimeout.isNegative()) {
 			throw new InvalidSettingException("shutdown.drain-timeout", "is " + drainTimeout, "Set it to 0 or more.");
 		}
-	}
-
-	/**
-	 * Creates the settings of an MQTT 5 session whose credentials may be sent without
-	 * TLS.
-	 * @deprecated use {@link #builder(String)}
-	 */
-	@Deprecated
-	public SessionSettings(String name, SessionMode mode, String clientId, List<String> addresses,
-			Credentials credentials, Supplier<@Nullable SSLSocketFactory> sslSocketFactory, boolean verifyHostname,
-			Duration expiry, boolean cleanStart, Duration keepAlive, Duration connectTimeout, int receiveMaximum,
-			int maxPayloadSize, ConnectRequest.@Nullable Will will, ReconnectSettings reconnect, Duration drainTimeout,
-			boolean failFast) {
-		this(name, mode, SessionProtocol.MQTT_5, clientId, addresses, toProvider(credentials), null, true,
-				sslSocketFactory, verifyHostname, expiry, cleanStart, OnLoss.CONTINUE, keepAlive, connectTimeout,
-				receiveMaximum, maxPayloadSize, will, reconnect, drainTimeout, failFast);
-	}
-
-	@SuppressWarnings("deprecation")
-	private static MqttCredentialsProvider toProvider(Credentials credentials) {
-		if (credentials instanceof MqttCredentialsProvider provider) {
-			return provider;
-		}
-		return () -> {
-			Credentials.Login login = credentials.current();
-			return new MqttCredentials(login.username(), login.password());
-		};
 	}
 
 	private static void checkAddresses(List<String> addresses) {
@@ -326,23 +298,6 @@ public record SessionSettings(String name, SessionMode mode, SessionProtocol pro
 		public Builder credentials(MqttCredentialsProvider credentials) {
 			this.credentials = credentials;
 			return this;
-		}
-
-		/**
-		 * Sets who is asked for user name and password before each attempt. Has low
-		 * priority in Kotlin, which would find every lambda ambiguous.
-		 * @deprecated use {@link #credentials(MqttCredentialsProvider)}
-		 */
-		@Deprecated
-		@LowPriorityInOverloadResolution
-		public Builder credentials(Credentials credentials) {
-			return credentials(toProvider(credentials));
-		}
-
-		/** Takes an expression that fits both other overloads for a provider. */
-		@LowPriorityInOverloadResolution
-		public Builder credentials(CredentialsBridge credentials) {
-			return credentials((MqttCredentialsProvider) credentials);
 		}
 
 		/** Sets the enhanced authentication (MQTT 5, section 4.12). */

@@ -33,18 +33,6 @@ public record SessionSnapshot(String name, SessionState state, SessionMode mode,
 		@Nullable MigrationRequired migration, List<Degradation> degradations) {
 
 	/**
-	 * Creates a snapshot without earlier errors or degradations.
-	 * @deprecated use the canonical constructor
-	 */
-	@Deprecated
-	public SessionSnapshot(String name, SessionState state, SessionMode mode, String clientId, String broker,
-			Instant since, long epoch, @Nullable Instant connectedAt, @Nullable ConnAck connAck, long reconnects,
-			long sessionsLost, long takeovers, @Nullable String lastError, @Nullable MigrationRequired migration) {
-		this(name, state, mode, clientId, broker, since, epoch, connectedAt, connAck, reconnects, sessionsLost,
-				takeovers, lastError, List.of(), migration, List.of());
-	}
-
-	/**
 	 * Whether this instance has the session, connected or about to connect. At most one
 	 * instance has an exclusive session.
 	 * @return whether it neither stands by nor is stopped

@@ -257,7 +257,7 @@ class MqttDeadLettersEndpointTests {
 			this.store.write(KeptMessage.deadLetter("a", second % 60)).join();
 		}
 		WebEndpointResponse<Object> response = endpoint(Show.ALWAYS).list(SecurityContext.NONE, null, null, null, "t/+",
-				null, null, null, null, "lines");
+				null, null, null, null, "lines", null, null, null);
 		assertThat(response.getContentType()).hasToString("application/x-ndjson");
 		assertThat(response.getBody()).isInstanceOf(Resource.class);
 		List<String> lines = ((Resource) response.getBody()).getContentAsString(StandardCharsets.UTF_8)
@@ -267,7 +267,8 @@ class MqttDeadLettersEndpointTests {
 			assertThat(JSON.readTree(line).path("payload").asString()).isEqualTo("hush");
 			assertThat(JSON.readTree(line).path("failedAt").asString()).startsWith("2026-05-01T10:");
 		});
-		assertThat(endpoint().list(SecurityContext.NONE, null, null, null, null, null, null, null, null, "csv")
+		assertThat(endpoint()
+			.list(SecurityContext.NONE, null, null, null, null, null, null, null, null, "csv", null, null, null)
 			.getStatus()).isEqualTo(400);
 	}
 
@@ -293,7 +294,8 @@ class MqttDeadLettersEndpointTests {
 	}
 
 	private WebEndpointResponse<Object> many(String action, @Nullable String topicFilter, @Nullable Integer rate) {
-		return endpoint().actOnMany(SecurityContext.NONE, action, null, null, null, topicFilter, null, null, rate);
+		return endpoint().actOnMany(SecurityContext.NONE, action, null, null, null, topicFilter, null, null, rate, null,
+				null, null);
 	}
 
 	private JsonNode run() {
@@ -381,7 +383,8 @@ class MqttDeadLettersEndpointTests {
 
 	private static WebEndpointResponse<Object> list(MqttDeadLettersEndpoint endpoint, @Nullable String after,
 			@Nullable Integer limit) {
-		return endpoint.list(SecurityContext.NONE, null, null, null, null, null, null, after, limit, null);
+		return endpoint.list(SecurityContext.NONE, null, null, null, null, null, null, after, limit, null, null, null,
+				null);
 	}
 
 	private static JsonNode json(WebEndpointResponse<Object> response) {

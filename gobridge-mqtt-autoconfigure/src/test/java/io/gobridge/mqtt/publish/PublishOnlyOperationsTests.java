@@ -30,10 +30,10 @@ class PublishOnlyOperationsTests {
 	}
 
 	@Test
-	@SuppressWarnings("deprecation")
 	void aTemplateWithoutRequestsOrOutboxRefusesBoth() {
 		PublishFixture fixture = new PublishFixture().connect(false, 10);
-		MqttTemplate template = new MqttTemplate(fixture.messages, new JacksonJsonMessageConverter());
+		MqttTemplate template = new MqttTemplate(fixture.messages, null, new JacksonJsonMessageConverter(),
+				PublishObservations.NONE, DurablePublishing.none("s"));
 		template.publish("plain", "text");
 		assertRefusesTheRest(template);
 		assertThat(template.statistics().inFlight()).isOne();

@@ -107,7 +107,8 @@ class UrlSecretTests extends SiteFixture {
 		MqttEndpoint endpoint = FixedSessions.endpoint(List.of(instance.parts()), instance.bean(Retirements.class),
 				Show.NEVER);
 
-		assertThat(endpoint.confirm("default", "purge", "old", "ws://127.0.0.1?" + SECRET, null).getBody()).asString()
+		assertThat(endpoint.confirm("default", "purge", "old", "ws://127.0.0.1?" + SECRET, null, null).getBody())
+			.asString()
 			.contains("none to be ended")
 			.doesNotContain(SECRET);
 	}

@@ -145,12 +145,12 @@ class DrainTests {
 	}
 
 	private static WebEndpointResponse<Object> post(ApplicationContext context, String action, String confirm) {
-		return context.getBean(MqttEndpoint.class).confirm("default", action, confirm, null, null);
+		return context.getBean(MqttEndpoint.class).confirm("default", action, confirm, null, null, null);
 	}
 
 	@SuppressWarnings("unchecked")
 	private static Map<String, Object> progress(ApplicationContext context) {
-		Object response = context.getBean(MqttEndpoint.class).progress("default", "drain");
+		Object response = context.getBean(MqttEndpoint.class).inspect("default", "drain", null);
 		return ((WebEndpointResponse<Map<String, Object>>) response).getBody();
 	}
 

@@ -133,8 +133,9 @@ class PurgeTests {
 
 	private static JsonNode purge(ApplicationContext context, String confirm) {
 		return JsonMapper.shared()
-			.valueToTree(
-					context.getBean(MqttEndpoint.class).confirm("default", "purge", confirm, null, null).getBody());
+			.valueToTree(context.getBean(MqttEndpoint.class)
+				.confirm("default", "purge", confirm, null, null, null)
+				.getBody());
 	}
 
 	private static JsonNode retired(ApplicationContext context) {

@@ -212,9 +212,9 @@ class RetirementTests {
 			.withConfiguration(AutoConfigurations.of(MqttEndpointAutoConfiguration.class))
 			.run((context) -> {
 				MqttEndpoint endpoint = context.getBean(MqttEndpoint.class);
-				assertThat(endpoint.confirm("default", "purge", "new", "mqtt://elsewhere", null).getStatus())
+				assertThat(endpoint.confirm("default", "purge", "new", "mqtt://elsewhere", null, null).getStatus())
 					.isEqualTo(400);
-				assertThat(endpoint.confirm("default", "purge", "new", url, null).getStatus()).isEqualTo(202);
+				assertThat(endpoint.confirm("default", "purge", "new", url, null, null).getStatus()).isEqualTo(202);
 				reached(context.getBean(Retirements.class), RetirementState.ENDED);
 				assertThat(context.getBean(MqttSession.class).state()).isEqualTo(SessionState.ACTIVE);
 				assertThat(this.other.connections()).hasSize(1);

@@ -144,16 +144,20 @@ class StandbyTests {
 				Show.NEVER, Set.of());
 		MqttEndpoint sessions = endpoint(standby);
 		assertThat(sessions.session("default")).isNotNull();
-		assertThat(List.of(letters.list(SecurityContext.NONE, null, null, null, null, null, null, null, null, null),
-				letters.list(SecurityContext.NONE, null, null, null, null, null, null, null, null, "lines"),
+		assertThat(List.of(
+				letters.list(SecurityContext.NONE, null, null, null, null, null, null, null, null, null, null, null,
+						null),
+				letters.list(SecurityContext.NONE, null, null, null, null, null, null, null, null, "lines", null, null,
+						null),
 				letters.show(SecurityContext.NONE, "a"), letters.delete("a"), letters.act("a", "redrive"),
-				letters.actOnMany(SecurityContext.NONE, "redrive", null, null, null, null, null, null, null),
+				letters.actOnMany(SecurityContext.NONE, "redrive", null, null, null, null, null, null, null, null, null,
+						null),
 				sessions.act("default", "purge"), sessions.act("default", "drain"), sessions.act("default", "resume"),
 				sessions.actOnLedger("default", "ledger", "baseline", "[]"),
 				sessions.actOnRoute("default", "routes", "gone", "dead-letter")))
 			.extracting((response) -> response.getStatus())
 			.containsOnly(503);
-		assertThat(sessions.progress("default", "drain")).isInstanceOfSatisfying(WebEndpointResponse.class,
+		assertThat(sessions.inspect("default", "drain", null)).isInstanceOfSatisfying(WebEndpointResponse.class,
 				(response) -> assertThat(response.getStatus()).isEqualTo(503));
 	}
 
