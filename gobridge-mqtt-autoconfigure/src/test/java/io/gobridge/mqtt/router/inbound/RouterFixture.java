@@ -44,6 +44,7 @@ import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.convert.support.DefaultConversionService;
+import org.springframework.test.util.ReflectionTestUtils;
 
 /**
  * A router that is stepped: lanes and timers run only when the test lets them.
@@ -267,7 +268,8 @@ public abstract class RouterFixture {
 	}
 
 	public static ConnectionEpoch epochOf(InboundFlow.OfEpoch flow) {
-		return ((InboundPacketHandler) flow).epoch();
+		Object packets = (flow instanceof IntakeGate) ? ReflectionTestUtils.getField(flow, "packets") : flow;
+		return ((InboundPacketHandler) packets).epoch();
 	}
 
 	// The dispatcher is package-private. Tests of other packages reach it here.
