@@ -3,9 +3,12 @@ package io.gobridge.mqtt.router.failure;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.function.Predicate;
 
+import io.gobridge.mqtt.route.MqttDeduplicationException;
 import io.gobridge.mqtt.route.MqttFailureDecision;
 import io.gobridge.mqtt.router.dispatch.FailureCause;
+import io.gobridge.mqtt.transaction.DatabaseFailures;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,8 +38,8 @@ record FailedAttempt(int number, int probes, int lane, Set<Fact> facts, MqttFail
 		return this.facts.contains(fact);
 	}
 
-	FailedAttempt with(Fact fact) {
-		Set<Fact> more = EnumSet.of(fact);
+	FailedAttempt with(Set<Fact> added) {
+		Set<Fact> more = EnumSet.copyOf(added);
 		more.addAll(this.facts);
 		return new FailedAttempt(this.number, this.probes, this.lane, more, this.requested, this.key);
 	}
@@ -53,6 +56,10 @@ record FailedAttempt(int number, int probes, int lane, Set<Fact> facts, MqttFail
 	record Key(String name, Instant arrival, @Nullable FailureCause cause) {
 	}
 
+	/**
+	 * A fact that the exception alone shows has its test here. The others come from
+	 * {@link FailureExaminer}, {@link FailedDelivery} and {@link KeyOutcomes}.
+	 */
 	enum Fact {
 
 		/** A stop may have interrupted the call. */
@@ -79,22 +86,22 @@ record FailedAttempt(int number, int probes, int lane, Set<Fact> facts, MqttFail
 		RETRYABLE,
 
 		/** The de-duplication key is missing, or was used for another payload. */
-		BAD_DEDUPLICATION_KEY,
+		BAD_DEDUPLICATION_KEY(MqttDeduplicationException.class::isInstance),
 
 		/** The message itself is at fault: no dependency can have caused the failure. */
 		OWN_FAULT,
 
 		/** Another transaction may have caused the failure. */
-		MAY_BE_CONFLICT,
+		MAY_BE_CONFLICT(DatabaseFailures::mayBeConflict),
 
 		/**
 		 * The database has reported a deadlock, a lock timeout, a write conflict or a
 		 * serialization failure.
 		 */
-		LOCK_CONFLICT,
+		LOCK_CONFLICT(DatabaseFailures::isLockConflict),
 
 		/** An optimistic lock has failed, and the call's transaction was rolled back. */
-		STALE_VERSION,
+		STALE_VERSION(DatabaseFailures::isRolledBackStaleVersion),
 
 		/** The version was stale, and a competing call of the session ran meanwhile. */
 		CONTENDED,
@@ -108,7 +115,44 @@ record FailedAttempt(int number, int probes, int lane, Set<Fact> facts, MqttFail
 		/**
 		 * The call was not a probe, and other messages of the lane had to wait for it.
 		 */
-		DELAYED_OTHERS;
+		DELAYED_OTHERS,
+
+		/**
+		 * The order key was compared with the other keys. Only then can the facts below
+		 * hold.
+		 */
+		COMPARED,
+
+		/** This call took long, or the lane's failed calls together have taken long. */
+		SLOW_FAILURE,
+
+		/** So many keys fail that an outage may be inferred from this failure. */
+		MOST_KEYS_FAIL,
+
+		/** Further keys fail, and an outage may have caused this failure too. */
+		OTHER_KEYS_FAIL,
+
+		/**
+		 * An earlier message of the key has used up its retries while others succeeded.
+		 */
+		BROKEN_KEY;
+
+		private final Predicate<Throwable> test;
+
+		Fact() {
+			this((failure) -> false);
+		}
+
+		Fact(Predicate<Throwable> test) {
+			this.test = test;
+		}
+
+		/** The facts that an exception shows. This may run the application's code. */
+		static Set<Fact> shownBy(Throwable failure) {
+			Set<Fact> facts = EnumSet.allOf(Fact.class);
+			facts.removeIf((fact) -> !fact.test.test(failure));
+			return facts;
+		}
 
 		void addTo(Set<Fact> facts, boolean holds) {
 			if (holds) {

@@ -336,7 +336,7 @@ final class FailedDelivery {
 	 */
 	private void awaitRetry(FailureVerdict.Retry verdict) {
 		Duration delay = verdict.delay();
-		if (this.history.counted(this.delivery.probes()) == 1) {
+		if (this.history.counted(this.attempt, this.delivery.probes()) == 1) {
 			this.policy.log.log(Level.WARN, this.delivery, HandlingFailure.of(this.failure),
 					"is retried in " + delay.toMillis() + " ms", "were retried");
 		}

@@ -65,19 +65,15 @@ public final class FailureExaminer {
 	 * have to be set in that case too
 	 */
 	Set<Fact> factsOf(Throwable failure, MqttFailureDecision requested, boolean inOutage) {
-		Set<Fact> facts = EnumSet.noneOf(Fact.class);
 		if (requested != MqttFailureDecision.DEFAULT) {
-			return facts;
+			return EnumSet.noneOf(Fact.class);
 		}
+		Set<Fact> facts = Fact.shownBy(failure);
 		Fact.OUTAGE.addTo(facts, inOutage);
 		boolean retryable = isRetryable(failure);
 		Fact.RETRYABLE.addTo(facts, retryable);
-		Fact.BAD_DEDUPLICATION_KEY.addTo(facts, failure instanceof MqttDeduplicationException);
 		Fact.OWN_FAULT.addTo(facts, !retryable || DatabaseFailures.isConstraintViolation(failure)
 				|| DatabaseFailures.causes(failure).stream().anyMatch(FailureExaminer::blamesMessage));
-		Fact.MAY_BE_CONFLICT.addTo(facts, DatabaseFailures.mayBeConflict(failure));
-		Fact.LOCK_CONFLICT.addTo(facts, DatabaseFailures.isLockConflict(failure));
-		Fact.STALE_VERSION.addTo(facts, DatabaseFailures.isRolledBackStaleVersion(failure));
 		return facts;
 	}
 

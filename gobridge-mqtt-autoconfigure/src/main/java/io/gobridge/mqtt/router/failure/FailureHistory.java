@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.time.Instant;
 
 import io.gobridge.mqtt.router.dispatch.FailureCause;
+import io.gobridge.mqtt.router.dispatch.FailureVerdict;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
+import io.gobridge.mqtt.router.failure.FailedAttempt.Fact;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * disk, so it refers to neither the message nor an exception.
  * <p>
  * It needs no lock, since a message's attempts run one after the other, and each sees the
- * changes of the previous attempt. Other classes write its fields only while
- * {@link FailureRules} judges an attempt.
+ * changes of the previous attempt. {@link KeyOutcomes#compare} notes how the key has
+ * failed, and {@link #record} notes all that follows from the verdict.
  */
 final class FailureHistory {
 
@@ -24,7 +26,7 @@ final class FailureHistory {
 	 * How many attempts do not count as retries because of an outage or a stale version.
 	 * The probes that {@link RoutedDelivery#probes} counts are not included.
 	 */
-	int uncounted;
+	private int uncounted;
 
 	/** How many {@link StaleRepeats} the message has had. */
 	int repeats;
@@ -68,7 +70,7 @@ final class FailureHistory {
 	Duration overlap = Duration.ZERO;
 
 	/** Whether most keys were failing at the last failure, which suggests an outage. */
-	boolean suspectsOutage;
+	private boolean suspectsOutage;
 
 	/** How many failures in a row were attributed to an outage. */
 	int outageFailures;
@@ -91,11 +93,53 @@ final class FailureHistory {
 	boolean spared;
 
 	/**
-	 * How many attempts count against the route's retries.
+	 * How many attempts, up to this one, count against the route's retries.
 	 * @param probes see {@link RoutedDelivery#probes}
 	 */
-	int counted(int probes) {
-		return this.attempts - probes - this.uncounted;
+	int counted(int attempt, int probes) {
+		return attempt - probes - this.uncounted;
+	}
+
+	/**
+	 * Adds an attempt and its verdict. An attempt that a stop has interrupted does not
+	 * count against the message.
+	 * @param wouldWait whether the message waits for an inferred outage unless it is
+	 * exempt
+	 * @return the verdict, with {@link #overlap} deducted from the delay of a retry
+	 */
+	FailureVerdict record(FailedAttempt attempt, FailureVerdict verdict, boolean wouldWait) {
+		if (attempt.has(Fact.INTERRUPTED)) {
+			return verdict;
+		}
+		this.attempts = attempt.number();
+		if (attempt.has(Fact.COMPARED)) {
+			boolean waits = verdict instanceof FailureVerdict.AwaitOutage;
+			boolean exempt = this.exemption != Blame.Exemption.NONE;
+			this.suspectsOutage = attempt.has(Fact.MOST_KEYS_FAIL) && !exempt;
+			this.spared |= wouldWait && exempt;
+			this.inferred = waits && this.suspectsOutage;
+			this.outageFailures = waits ? this.outageFailures + 1 : 0;
+			if (this.inferred) {
+				// The attempts before the outage was inferred no longer count against the
+				// message's retries.
+				this.uncounted += counted(this.attempts, attempt.probes()) - 1;
+				restartTimeout();
+			}
+		}
+		if (verdict instanceof FailureVerdict.Repeat) {
+			this.repeats++;
+			this.uncounted++;
+			this.outageFailures = 0;
+		}
+		else if (verdict instanceof FailureVerdict.Retry retry) {
+			this.outageFailures = 0;
+			// While most keys fail, the delay is not shortened. The route needs that time
+			// to see whether other keys succeed.
+			if (attempt.key() != null && !this.suspectsOutage) {
+				return new FailureVerdict.Retry(retry.delay(), shorten(retry.delay()));
+			}
+		}
+		return verdict;
 	}
 
 	/** Notes that the next attempt probes an outage, and so uses up no retry. */

@@ -1,6 +1,8 @@
 package io.gobridge.mqtt.router.failure;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 
 import io.gobridge.mqtt.route.MqttFailureDecision;
 import io.gobridge.mqtt.router.dispatch.FailureVerdict;
@@ -11,18 +13,18 @@ import io.gobridge.mqtt.router.dispatch.FailureVerdict.Repeat;
 import io.gobridge.mqtt.router.dispatch.FailureVerdict.Retry;
 import io.gobridge.mqtt.router.failure.Blame.Exemption;
 import io.gobridge.mqtt.router.failure.FailedAttempt.Fact;
-import io.gobridge.mqtt.router.failure.FailedAttempt.Key;
 import io.gobridge.mqtt.router.support.RouterSettings;
-import io.gobridge.mqtt.runtime.SessionClock;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Judges the failed attempts of one route. {@link #judge} shows the order in which the
- * rules apply. The rules take no lock and never wait. {@link FailedDelivery} collects the
- * facts, and carries out the verdict.
+ * Judges the failed attempts of one route. The rules stand in two lists, and the first
+ * rule that returns a verdict wins. If none does, the message is given up. A rule changes
+ * nothing, takes no lock and never waits. {@link FailedDelivery} collects the facts, and
+ * carries out the verdict.
  * <p>
- * If failures are isolated, the rules also compare the message's order key with the
- * route's other keys. The rules then read and change the {@link KeyOutcomes}, so the
- * caller must hold the lock of the {@link RouteScheduler}.
+ * If failures are isolated, the message's order key is compared with the route's other
+ * keys. That reads and changes the {@link KeyOutcomes}, so the caller must hold the lock
+ * of the {@link RouteScheduler}.
  */
 final class FailureRules {
 
@@ -31,6 +33,13 @@ final class FailureRules {
 	 */
 	private static final int MAX_REPEATS = 4;
 
+	/** The rules for failures that are no evidence of an outage or a broken key. */
+	private final List<Rule> beforeComparison = List.of(this::interrupted, this::staleVersion, this::failureHandler);
+
+	private final List<Rule> afterComparison = List.of(this::recognizedOutage, this::inferredOutage,
+			this::givenUpByOperator, this::lockConflict, this::badDeduplicationKey, this::notRetryable, this::brokenKey,
+			this::ordinaryRetry);
+
 	private final RouterSettings.Retry retry;
 
 	/** The verdict after a message's last retry. */
@@ -38,105 +47,127 @@ final class FailureRules {
 
 	private final KeyOutcomes keys;
 
-	private final SessionClock clock;
-
-	FailureRules(RouterSettings.Retry retry, MqttFailureDecision end, KeyOutcomes keys, SessionClock clock) {
+	FailureRules(RouterSettings.Retry retry, MqttFailureDecision end, KeyOutcomes keys) {
 		this.retry = retry;
 		this.end = new GiveUp(end);
 		this.keys = keys;
-		this.clock = clock;
 	}
 
-	/** Judges an attempt, and adds it to its message's history. */
+	/** Judges an attempt, and records the verdict. */
 	FailureVerdict judge(FailedAttempt attempt, FailureHistory history) {
-		if (attempt.has(Fact.INTERRUPTED)) {
-			// The stop's interrupt may have caused the failure, so the attempt does not
-			// count against the message.
-			return new Leave();
+		FailureVerdict verdict = firstOf(this.beforeComparison, attempt, history);
+		if (verdict != null) {
+			return record(attempt, history, verdict);
 		}
-		history.attempts = attempt.number();
-		if (repeats(attempt, history)) {
-			return repeat(attempt, history);
+		FailedAttempt compared = this.keys.compare(attempt, history);
+		return record(compared, history,
+				Objects.requireNonNullElse(firstOf(this.afterComparison, compared, history), this.end));
+	}
+
+	private static @Nullable FailureVerdict firstOf(List<Rule> rules, FailedAttempt attempt, FailureHistory history) {
+		for (Rule rule : rules) {
+			FailureVerdict verdict = rule.apply(attempt, history);
+			if (verdict != null) {
+				return verdict;
+			}
 		}
-		FailureVerdict verdict;
-		if (attempt.requested() != MqttFailureDecision.DEFAULT) {
-			verdict = byFailureHandler(attempt, history);
-		}
-		else if (attempt.key() == null) {
-			verdict = outlastsRetries(attempt) ? retry(attempt, history) : bySettings(attempt, history);
-		}
-		else {
-			verdict = byOtherKeys(attempt, attempt.key(), history, bySettings(attempt, history));
-		}
-		if (!(verdict instanceof Retry next)) {
-			return verdict;
-		}
-		history.outageFailures = 0;
-		// While most keys fail, the retry delay is not shortened. The route needs that
-		// time to see whether other keys succeed.
-		return (attempt.key() != null && !history.suspectsOutage)
-				? new Retry(next.delay(), history.shorten(next.delay())) : next;
+		return null;
+	}
+
+	private FailureVerdict record(FailedAttempt attempt, FailureHistory history, FailureVerdict verdict) {
+		FailureVerdict recorded = history.record(attempt, verdict, suggestsWaiting(attempt, history));
+		this.keys.record(attempt, history, recorded);
+		return recorded;
+	}
+
+	/** The interrupt of a stop may have caused the failure. */
+	private @Nullable FailureVerdict interrupted(FailedAttempt attempt, FailureHistory history) {
+		return attempt.has(Fact.INTERRUPTED) ? new Leave() : null;
 	}
 
 	/**
-	 * Whether a stale version is repeated at once. After the first time, that needs a
-	 * competing call that can be paused.
+	 * A stale version is repeated at once. After the first time, that needs a competing
+	 * call that can be paused.
 	 */
-	private boolean repeats(FailedAttempt attempt, FailureHistory history) {
-		return attempt.has(Fact.STALE_VERSION) && getsExtraRetries(attempt) && !attempt.has(Fact.FLOOD)
+	private @Nullable FailureVerdict staleVersion(FailedAttempt attempt, FailureHistory history) {
+		boolean repeats = attempt.has(Fact.STALE_VERSION) && getsExtraRetries(attempt) && !attempt.has(Fact.FLOOD)
 				&& history.repeats < MAX_REPEATS && (history.repeats == 0 || attempt.has(Fact.CONTENDED));
-	}
-
-	/** A repeat uses up no retry, and is no evidence of an outage or a broken key. */
-	private Repeat repeat(FailedAttempt attempt, FailureHistory history) {
-		Key key = attempt.key();
-		history.repeats++;
-		history.uncounted++;
-		history.outageFailures = 0;
-		if (key != null) {
-			this.keys.evidence.endWait(key.name());
-		}
-		return new Repeat();
+		return repeats ? new Repeat() : null;
 	}
 
 	/**
 	 * Follows the answer of the application's failure handler. An answer of {@code RETRY}
 	 * is followed only while the route's retries last.
 	 */
-	private FailureVerdict byFailureHandler(FailedAttempt attempt, FailureHistory history) {
-		if (attempt.requested() != MqttFailureDecision.RETRY) {
-			return new GiveUp(attempt.requested());
-		}
-		return hasRetryLeft(attempt, history) ? retry(attempt, history) : this.end;
+	private @Nullable FailureVerdict failureHandler(FailedAttempt attempt, FailureHistory history) {
+		return switch (attempt.requested()) {
+			case DEFAULT -> null;
+			case RETRY -> hasRetryLeft(attempt, history) ? retry(attempt, history) : this.end;
+			default -> new GiveUp(attempt.requested());
+		};
+	}
+
+	private @Nullable FailureVerdict recognizedOutage(FailedAttempt attempt, FailureHistory history) {
+		return attempt.has(Fact.OUTAGE) ? new AwaitOutage() : null;
+	}
+
+	private @Nullable FailureVerdict inferredOutage(FailedAttempt attempt, FailureHistory history) {
+		return (history.exemption == Exemption.NONE && suggestsWaiting(attempt, history)) ? new AwaitOutage() : null;
 	}
 
 	/**
-	 * If failures are isolated, this verdict is only a proposal, which
-	 * {@link #byOtherKeys} may overrule.
+	 * An operator has asked to give up the messages with this cause. During a stop, a
+	 * message keeps its retries, since the stop may have caused the failure.
 	 */
-	private FailureVerdict bySettings(FailedAttempt attempt, FailureHistory history) {
-		if (attempt.has(Fact.OUTAGE)) {
-			return new AwaitOutage();
+	private @Nullable FailureVerdict givenUpByOperator(FailedAttempt attempt, FailureHistory history) {
+		if (history.exemption != Exemption.GIVEN_UP) {
+			return null;
 		}
-		if (attempt.has(Fact.BAD_DEDUPLICATION_KEY)) {
-			return new GiveUp(MqttFailureDecision.DEAD_LETTER);
-		}
-		if (!attempt.has(Fact.RETRYABLE)) {
-			// The exception is not retryable, so a stored retry would fail too.
-			return (this.end.end() == MqttFailureDecision.RETRY_LATER) ? new GiveUp(MqttFailureDecision.DEAD_LETTER)
-					: this.end;
-		}
-		// No retry if the hourly limit would drop the message afterwards anyway. A flood
-		// of such messages would fill the inbox while they waited for their retries.
-		return (hasRetryLeft(attempt, history) && !attempt.has(Fact.FLOOD)) ? retry(attempt, history) : this.end;
+		return (attempt.has(Fact.STOPPING) && mayRetry(attempt, history)) ? retry(attempt, history) : this.end;
 	}
 
 	/**
-	 * Whether the failure is a lock conflict that is retried even if no retry is left.
-	 * Heavy contention can use up any number of retries, although the message is fine.
+	 * A lock conflict is retried even if no retry is left. Heavy contention can use up
+	 * any number of retries, although the message is fine.
 	 */
-	private boolean outlastsRetries(FailedAttempt attempt) {
-		return attempt.has(Fact.LOCK_CONFLICT) && getsExtraRetries(attempt);
+	private @Nullable FailureVerdict lockConflict(FailedAttempt attempt, FailureHistory history) {
+		return (attempt.has(Fact.LOCK_CONFLICT) && getsExtraRetries(attempt)) ? retry(attempt, history) : null;
+	}
+
+	private @Nullable FailureVerdict badDeduplicationKey(FailedAttempt attempt, FailureHistory history) {
+		return attempt.has(Fact.BAD_DEDUPLICATION_KEY) ? new GiveUp(MqttFailureDecision.DEAD_LETTER) : null;
+	}
+
+	/** If the exception is not retryable, a stored retry would fail too. */
+	private @Nullable FailureVerdict notRetryable(FailedAttempt attempt, FailureHistory history) {
+		return (!attempt.has(Fact.RETRYABLE) && this.end.end() == MqttFailureDecision.RETRY_LATER)
+				? new GiveUp(MqttFailureDecision.DEAD_LETTER) : null;
+	}
+
+	/**
+	 * A broken key gets no retries, unless a stop or another transaction may have caused
+	 * the failure. The key also keeps its retries while other keys fail too, since the
+	 * start of an outage may have made it look broken.
+	 */
+	private @Nullable FailureVerdict brokenKey(FailedAttempt attempt, FailureHistory history) {
+		boolean excused = attempt.has(Fact.STOPPING) || attempt.has(Fact.MAY_BE_CONFLICT)
+				|| attempt.has(Fact.OTHER_KEYS_FAIL);
+		return (attempt.has(Fact.BROKEN_KEY) && !excused) ? this.end : null;
+	}
+
+	private @Nullable FailureVerdict ordinaryRetry(FailedAttempt attempt, FailureHistory history) {
+		return mayRetry(attempt, history) ? retry(attempt, history) : null;
+	}
+
+	/**
+	 * Whether the message waits for an inferred outage, unless {@link Blame} exempts it.
+	 * A message that fails quickly first uses up its retries, since an apparent outage
+	 * often ends before then. After a slow failure the message waits at once, since its
+	 * last retry may be minutes away.
+	 */
+	private boolean suggestsWaiting(FailedAttempt attempt, FailureHistory history) {
+		return attempt.has(Fact.MOST_KEYS_FAIL)
+				&& (!mayRetry(attempt, history) || history.inferred || attempt.has(Fact.SLOW_FAILURE));
 	}
 
 	/**
@@ -148,121 +179,27 @@ final class FailureRules {
 	}
 
 	/**
-	 * The rules of {@code route.isolate-failures}. If most keys fail, an outage is
-	 * inferred. A key that fails while the others succeed is broken.
+	 * A message gets no retry if the hourly limit would drop it afterwards anyway. A
+	 * flood of such messages would fill the inbox while they waited for their retries.
 	 */
-	private FailureVerdict byOtherKeys(FailedAttempt attempt, Key key, FailureHistory history,
-			FailureVerdict proposed) {
-		boolean slow = record(attempt, key, history);
-		inferOutage(history, proposed, slow);
-		if (history.inferred) {
-			// The attempts that the message made before the outage was inferred no longer
-			// count against its retries.
-			history.uncounted += history.counted(attempt.probes()) - 1;
-			history.restartTimeout();
-		}
-		if (attempt.has(Fact.OUTAGE) || history.inferred) {
-			history.outageFailures++;
-			this.keys.evidence.beginWait(key.name(), history);
-			this.keys.blame.endTest(key.name());
-			return new AwaitOutage();
-		}
-		history.outageFailures = 0;
-		this.keys.evidence.endWait(key.name());
-		FailureVerdict verdict = withoutOutage(attempt, key.name(), history, proposed);
-		if (verdict instanceof GiveUp) {
-			this.keys.blame.givenUp(key.name(), history);
-		}
-		return verdict;
-	}
-
-	/**
-	 * Adds a failure to the outcomes of its key.
-	 * @return whether the failure counts as slow: this call took long, or the lane's
-	 * failed calls together have taken long
-	 */
-	private boolean record(FailedAttempt attempt, Key key, FailureHistory history) {
-		boolean recognized = attempt.has(Fact.OUTAGE);
-		boolean ownFault = !recognized && attempt.has(Fact.OWN_FAULT);
-		boolean first = history.firstFailure == 0;
-		if (ownFault) {
-			this.keys.rests.excuse(key.name());
-		}
-		else {
-			this.keys.rests.failed(attempt.lane(), key.name(), attempt.has(Fact.DELAYED_OTHERS));
-		}
-		boolean slow = !ownFault && (attempt.has(Fact.LONG_CALL) || this.keys.rests.isResting(attempt.lane()));
-		history.ownFault = ownFault;
-		history.cause = key.cause();
-		history.exemption = this.keys.blame.exempt(key.name(), history, key.arrival());
-		if (recognized ? history.outageFailures == 0 : first && slow && history.exemption == Exemption.NONE) {
-			this.keys.branches.failed(key.name(), Duration.ofNanos(this.keys.rests.callLength(attempt.lane())));
-		}
-		// A failure counts towards an outage even if its cause is blamed on bad messages.
-		// Otherwise a real outage with that cause could go unnoticed until a busy key has
-		// given up its whole backlog.
-		this.keys.evidence.failed(key.name(), history, recognized || history.cause != null);
-		if (recognized) {
-			history.firstFailureTime = this.clock.nanoTime();
-		}
-		else if (history.inferred && history.exemption != Exemption.NONE) {
-			history.overlap = Duration.ofNanos(this.clock.nanoTime() - history.firstFailureTime);
-		}
-		return slow;
-	}
-
-	/**
-	 * Decides whether the message waits for an inferred outage. A message that fails
-	 * quickly first uses up its retries, since an apparent outage often ends before then.
-	 * After a slow failure the message waits at once, since its last retry may be minutes
-	 * away.
-	 */
-	private void inferOutage(FailureHistory history, FailureVerdict proposed, boolean slow) {
-		boolean exempt = history.exemption != Exemption.NONE;
-		boolean mostKeysFail = history.cause != null && (!exempt || history.exemption == Exemption.BLAMED)
-				&& this.keys.evidence.isOutage(history);
-		boolean wouldWait = mostKeysFail && (proposed instanceof GiveUp || history.inferred || slow);
-		history.suspectsOutage = mostKeysFail && !exempt;
-		history.inferred = wouldWait && !exempt;
-		history.spared |= wouldWait && exempt;
-	}
-
-	private FailureVerdict withoutOutage(FailedAttempt attempt, String key, FailureHistory history,
-			FailureVerdict proposed) {
-		// During a stop, the message keeps its retries, since the stop may have caused
-		// the failure.
-		FailureVerdict withoutRetry = attempt.has(Fact.STOPPING) ? proposed : this.end;
-		boolean conflict = attempt.has(Fact.MAY_BE_CONFLICT);
-		if (history.exemption == Exemption.GIVEN_UP) {
-			return withoutRetry;
-		}
-		if (outlastsRetries(attempt)) {
-			return retry(attempt, history);
-		}
-		if (this.keys.evidence.isBroken(key)) {
-			// A broken key normally gets no retries. It keeps them while other keys fail
-			// too, since the start of an outage may have made the key look broken.
-			boolean keepsRetries = conflict || history.suspectsOutage
-					|| (history.cause != null && this.keys.evidence.isFailing());
-			return (proposed instanceof Retry && !keepsRetries) ? withoutRetry : proposed;
-		}
-		// A message that Blame has exempted from waiting does not mark its key as broken.
-		// The exemption may be a mistake, and a broken key's failures would no longer
-		// count towards an outage.
-		if (proposed instanceof GiveUp && !conflict && attempt.has(Fact.RETRYABLE)
-				&& history.exemption == Exemption.NONE) {
-			this.keys.evidence.retriesUsedUp(key, history);
-		}
-		return proposed;
+	private boolean mayRetry(FailedAttempt attempt, FailureHistory history) {
+		return attempt.has(Fact.RETRYABLE) && !attempt.has(Fact.FLOOD) && hasRetryLeft(attempt, history);
 	}
 
 	private boolean hasRetryLeft(FailedAttempt attempt, FailureHistory history) {
-		return history.counted(attempt.probes()) <= this.retry.maxRetries();
+		return history.counted(attempt.number(), attempt.probes()) <= this.retry.maxRetries();
 	}
 
 	private Retry retry(FailedAttempt attempt, FailureHistory history) {
-		Duration delay = this.retry.delayAfter(history.counted(attempt.probes()));
+		Duration delay = this.retry.delayAfter(history.counted(attempt.number(), attempt.probes()));
 		return new Retry(delay, delay);
+	}
+
+	private interface Rule {
+
+		/** Returns {@code null} if the rule does not apply. */
+		@Nullable FailureVerdict apply(FailedAttempt attempt, FailureHistory history);
+
 	}
 
 }

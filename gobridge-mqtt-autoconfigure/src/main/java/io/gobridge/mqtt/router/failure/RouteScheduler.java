@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -107,7 +108,7 @@ public final class RouteScheduler implements KeyWaits {
 		this.drops = examiner.end() == MqttFailureDecision.DROP || context.ports().deadLetters() == null;
 		this.keys = new KeyOutcomes(this.isolates ? route.lanes() : 0, this.drops,
 				context.settings().outages().testInterval(), this.clock);
-		this.rules = new FailureRules(examiner.retry(), examiner.end(), this.keys, this.clock);
+		this.rules = new FailureRules(examiner.retry(), examiner.end(), this.keys);
 		this.report = new RouteOutageReport(route, reports);
 		this.order = new KeyProbeOrder(this.clock::nanoTime);
 	}
@@ -200,7 +201,8 @@ public final class RouteScheduler implements KeyWaits {
 		return change(() -> {
 			boolean broken = this.keys.evidence.isBroken(key);
 			boolean delayed = blocked != null && !isProbe(key) && blocked.hasNext();
-			FailureVerdict verdict = this.rules.judge(delayed ? attempt.with(Fact.DELAYED_OTHERS) : attempt, history);
+			FailureVerdict verdict = this.rules.judge(delayed ? attempt.with(Set.of(Fact.DELAYED_OTHERS)) : attempt,
+					history);
 			if (!(verdict instanceof FailureVerdict.AwaitOutage)) {
 				endInferredOutage(false);
 			}

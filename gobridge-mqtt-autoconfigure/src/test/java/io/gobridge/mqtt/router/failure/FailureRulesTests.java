@@ -138,7 +138,7 @@ class FailureRulesTests {
 
 	private FailureRules rules(MqttFailureDecision end, int retries) {
 		return new FailureRules(new RouterSettings.Retry(retries, Duration.ofSeconds(1), 2, Duration.ofMinutes(1)), end,
-				this.keys, this.clock);
+				this.keys);
 	}
 
 	private String fail(String key, String facts, FailureHistory history) {
