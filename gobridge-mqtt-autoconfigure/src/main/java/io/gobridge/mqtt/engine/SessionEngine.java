@@ -681,10 +681,19 @@ public final class SessionEngine implements AutoCloseable {
 		}
 	}
 
-	private void undoOpening() {
-		router().lag().stop();
+	/**
+	 * Undoes {@link #activateRoutes}. The checks end after {@code ending} has begun,
+	 * since a session that still runs would announce the end of their problems as a
+	 * recovery.
+	 */
+	private void deactivateRoutes(Runnable ending) {
 		this.base.registry.detach(this.name);
-		await(router().closeInbox());
+		ending.run();
+		router().lag().stop();
+	}
+
+	private void undoOpening() {
+		deactivateRoutes(() -> await(router().closeInbox()));
 		this.inboxLoss.stopped();
 		this.base.workProblems.stop();
 	}
@@ -762,9 +771,7 @@ public final class SessionEngine implements AutoCloseable {
 	CompletableFuture<Void> quiesce() {
 		beginStop();
 		CompletableFuture<Void> handled = new CompletableFuture<>();
-		this.base.registry.detach(this.name);
-		session().quiesce(() -> handled.complete(null));
-		router().lag().stop();
+		deactivateRoutes(() -> session().quiesce(() -> handled.complete(null)));
 		return handled;
 	}
 
@@ -787,9 +794,7 @@ public final class SessionEngine implements AutoCloseable {
 	/** Stops all but the connection for publishing. */
 	private CompletableFuture<Void> stopSession() {
 		CompletableFuture<Void> stopped = new CompletableFuture<>();
-		this.base.registry.detach(this.name);
-		session().stop(() -> {
-			router().lag().stop();
+		deactivateRoutes(() -> session().stop(() -> {
 			leadership().stopped();
 			router().endTenure();
 			// Also for a session that was never started.
@@ -814,7 +819,7 @@ public final class SessionEngine implements AutoCloseable {
 					this.grant = null;
 					stopped.complete(null);
 				});
-		});
+		}));
 		return stopped;
 	}
 
