@@ -30,6 +30,9 @@ public final class MqttPublishException extends RuntimeException {
 	/** Set before it is thrown; see {@link OfflineFailures}. */
 	boolean offline;
 
+	/** Set before it is thrown if the session has never been started. */
+	boolean unstarted;
+
 	/** Set by {@link OfflineFailures} if the message stays in an outbox. */
 	transient @Nullable BooleanSupplier outboxOffline;
 

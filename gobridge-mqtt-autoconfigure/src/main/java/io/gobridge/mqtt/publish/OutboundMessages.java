@@ -202,8 +202,7 @@ public final class OutboundMessages implements OutboundFlow {
 		}
 		else {
 			// Neither an outbox nor an access rule cures a mistake in the code.
-			boolean mistake = failed.getKind() == Kind.INVALID
-					|| String.valueOf(failed.getMessage()).endsWith(NOT_STARTED);
+			boolean mistake = failed.getKind() == Kind.INVALID || failed.unstarted;
 			this.losses.addAndLog(Loss.PUBLISH_FAILED, ValueFreeText.isMarked(failed) ? failed.getMessage()
 					: failed.getKind() + " on '" + PublishSyntax.quoted(failed.getTopic()) + "'", !mistake);
 		}
@@ -678,8 +677,9 @@ public final class OutboundMessages implements OutboundFlow {
 	}
 
 	private MqttPublishException failure(PendingPublish pending, Kind kind, String why, String advice) {
-		return OfflineFailures.mark(PublishResults.failure(pending, kind, explain(why, advice)),
-				isOfflineSince(pending.timedFrom));
+		MqttPublishException failure = PublishResults.failure(pending, kind, explain(why, advice));
+		failure.unstarted = this.unstarted;
+		return OfflineFailures.mark(failure, isOfflineSince(pending.timedFrom));
 	}
 
 	/**

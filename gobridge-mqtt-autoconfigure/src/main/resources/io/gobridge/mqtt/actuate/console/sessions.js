@@ -104,9 +104,9 @@ function stateProblem({ state, isVacant, connection, reconcile: { migration } })
 		since: connection.lastErrors[0]?.since, tone: "bad" };
 }
 
-/** The plain sentence that a provided session's customer reads comes first, unless it only refers to the operator. */
+/** The plain sentence that the user of a provided session reads comes first. */
 function errorOf({ lastError, customerError }) {
-	return (customerError?.endsWith(".") && customerError !== lastError) ? `${customerError} Details: ${lastError}` : lastError;
+	return (customerError && customerError !== lastError) ? `Its user reads “${sentence(customerError)}” Details: ${lastError}` : lastError;
 }
 
 /** Messages that no running route takes, before the session counts as degraded for it. */
