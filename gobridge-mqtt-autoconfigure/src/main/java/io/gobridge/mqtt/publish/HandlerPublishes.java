@@ -48,12 +48,10 @@ public final class HandlerPublishes {
 	private HandlerPublishes() {
 	}
 
-	/** Starts collecting on the calling thread. */
-	public static HandlerPublishes start() {
-		return start(null);
-	}
-
-	/** The same, also for the publishes that are not durable. */
+	/**
+	 * Starts collecting on the calling thread.
+	 * @param ignored if given, the publishes that are not durable are collected too
+	 */
 	public static HandlerPublishes start(@Nullable IgnoredPublishes ignored) {
 		HandlerPublishes current = CURRENT.get();
 		current.collecting = true;

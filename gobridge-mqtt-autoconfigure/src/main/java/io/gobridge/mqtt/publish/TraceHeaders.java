@@ -79,7 +79,8 @@ final class TraceHeaders {
 			return own;
 		}
 		String ownParent = own.first(PARENT);
-		boolean otherTrace = ownParent != null && !isSameTrace(ownParent, value(PARENT));
+		boolean otherTrace = ownParent != null
+				&& !isSameTrace(ownParent, UserProperties.of(this.entries).first(PARENT));
 		List<UserProperties.Entry> added = new ArrayList<>(this.entries.size());
 		for (UserProperties.Entry entry : this.entries) {
 			if (isW3c(entry) ? !otherTrace : own.first(entry.name()) == null) {
@@ -94,15 +95,6 @@ final class TraceHeaders {
 		}
 		all.addAll(added);
 		return (all.size() <= MAX_USER_PROPERTIES) ? UserProperties.of(all) : own;
-	}
-
-	private @Nullable String value(String name) {
-		for (UserProperties.Entry entry : this.entries) {
-			if (entry.name().equals(name)) {
-				return entry.value();
-			}
-		}
-		return null;
 	}
 
 	private static boolean isW3c(UserProperties.Entry entry) {

@@ -57,7 +57,6 @@ public record BrokerAddress(boolean tls, boolean webSocket, String host, int por
 			case "mqtts", "ssl", "tls" -> of(uri, authority, true, false, 8883);
 			case "ws" -> of(uri, authority, false, true, 80);
 			case "wss" -> of(uri, authority, true, true, 443);
-			case "" -> throw refused(uri, "has no scheme");
 			default -> throw refused(uri, "has an unknown scheme");
 		};
 	}

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.router.AckOrder;
 import io.gobridge.mqtt.router.ReceiveObservations;
@@ -80,7 +81,19 @@ public final class TestRouter {
 
 	private Executor callers = Runnable::run;
 
-	private ReplyIntake replies = ReplyIntake.NONE;
+	private ReplyIntake replies = new ReplyIntake() {
+
+		@Override
+		public boolean take(MqttDelivery delivery) {
+			return false;
+		}
+
+		@Override
+		public boolean ignore(MqttDelivery delivery) {
+			return false;
+		}
+
+	};
 
 	private RetryLater retryLater;
 

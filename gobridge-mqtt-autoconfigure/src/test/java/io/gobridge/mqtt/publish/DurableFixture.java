@@ -38,7 +38,7 @@ public final class DurableFixture implements DurablePublishing {
 	 * message until its durable publishes are stored.
 	 */
 	public static CompletableFuture<Void> handle(Runnable handler) {
-		HandlerPublishes handlerPublishes = HandlerPublishes.start();
+		HandlerPublishes handlerPublishes = HandlerPublishes.start(null);
 		handler.run();
 		return HandlerPublishes.stored(Objects.requireNonNull(handlerPublishes.stop()));
 	}

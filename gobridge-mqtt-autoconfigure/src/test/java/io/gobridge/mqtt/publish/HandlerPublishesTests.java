@@ -269,7 +269,7 @@ class HandlerPublishesTests {
 	}
 
 	private static CompletableFuture<Void> handleReturning(Supplier<Object> handler) {
-		HandlerPublishes handlerPublishes = HandlerPublishes.start();
+		HandlerPublishes handlerPublishes = HandlerPublishes.start(null);
 		CompletableFuture<?> returned = ReturnValues.resolve(handler.get());
 		List<DurablePublishFuture> publishes = Objects.requireNonNull(handlerPublishes.stop());
 		return returned.thenCompose((done) -> HandlerPublishes.stored(publishes));

@@ -208,23 +208,14 @@ public final class ReplySender implements ReplyHandling {
 	}
 
 	@Override
-	public CompletableFuture<?> backlogEnd(CompletableFuture<?> call) {
+	public CompletableFuture<Void> backlogEnd(CompletableFuture<?> call) {
 		CompletableFuture<Void> backlog = backlog();
 		if (backlog.isDone()) {
 			return backlog;
 		}
-		CompletableFuture<Void> end = new CompletableFuture<>();
-		completeAfterBacklog(end, call);
-		return end;
-	}
-
-	private void completeAfterBacklog(CompletableFuture<Void> end, CompletableFuture<?> call) {
-		if (backlog().isDone() || call.isDone()) {
-			end.complete(null);
-		}
-		else {
-			CompletableFuture.anyOf(backlog(), call).whenComplete((result, failure) -> completeAfterBacklog(end, call));
-		}
+		return CompletableFuture.anyOf(backlog, call)
+			.handle((result, failure) -> call.isDone())
+			.thenCompose((ended) -> ended ? CompletableFuture.completedFuture(null) : backlogEnd(call));
 	}
 
 	private CompletableFuture<Void> backlog() {

@@ -9,21 +9,6 @@ import io.gobridge.mqtt.message.MqttDelivery;
  */
 public interface ReplyIntake {
 
-	/** Nobody waits. */
-	ReplyIntake NONE = new ReplyIntake() {
-
-		@Override
-		public boolean take(MqttDelivery delivery) {
-			return false;
-		}
-
-		@Override
-		public boolean ignore(MqttDelivery delivery) {
-			return false;
-		}
-
-	};
-
 	/**
 	 * Takes a reply that somebody waits for. Called for every message; must return at
 	 * once.
