@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores pauses in the subscription ledger, as the entries of a separate history. This
- * way a ledger needs no extra table or method for pauses, and earlier releases never read
- * that history.
+ * way a ledger needs no extra table or method for pauses.
  * <p>
  * A leading replica reads the pauses only once, so a former leader must not write pauses
  * after that read. Each read and write therefore first calls

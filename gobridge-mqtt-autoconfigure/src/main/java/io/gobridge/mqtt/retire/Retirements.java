@@ -79,9 +79,9 @@ public final class Retirements implements SmartLifecycle {
 	}
 
 	/**
-	 * Postpones retirements while the session that they belong to has not taken over its
-	 * store directory: the active instance may still use what is to be ended.
-	 * @param standingBy tells that by the name of the session
+	 * Postpones each retirement while the session that it belongs to stands by. The
+	 * active instance may still use the client identifier that is to be retired.
+	 * @param standingBy whether the session with the given name stands by
 	 */
 	public void postponeWhile(Predicate<String> standingBy) {
 		this.standingBy = standingBy;

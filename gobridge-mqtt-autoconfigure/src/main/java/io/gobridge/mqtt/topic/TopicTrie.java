@@ -77,11 +77,12 @@ public final class TopicTrie<V> {
 	}
 
 	/**
-	 * Collects the values of the first nodes that match. The search prefers a literal
-	 * level to a '+'. At a dead end it follows the node's link to the next '+', and goes
-	 * back as many levels in the topic.
+	 * Collects the values of the filters that match a topic. At each level, the search
+	 * tries the literal child before the '+' child. A node without a matching child links
+	 * to the next '+' node to try. The search continues there, and moves back in the
+	 * topic to that node's level.
 	 * @param topic the topic name
-	 * @param limit how many matching lists of values are enough
+	 * @param limit the search ends once this many distinct filters have matched
 	 * @return the values
 	 */
 	private List<V> search(String topic, int limit) {

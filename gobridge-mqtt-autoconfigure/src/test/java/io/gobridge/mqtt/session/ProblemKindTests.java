@@ -15,7 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class ProblemKindTests {
 
 	@Test
-	void everyKindHasARunbookUnlessItWasReleasedWithout() {
+	void onlyTheListedKindsLackARunbook() {
 		assertThat(Arrays.stream(ProblemKind.values()).filter((kind) -> kind.runbook == null))
 			.as("kinds without a runbook; give a new kind one")
 			.containsOnly(ProblemKind.INBOX_GONE, ProblemKind.SUBSCRIPTIONS, ProblemKind.MESSAGES_WAIT,

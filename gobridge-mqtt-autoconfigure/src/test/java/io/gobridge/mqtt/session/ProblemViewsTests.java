@@ -24,20 +24,20 @@ class ProblemViewsTests {
 
 	private final ProblemList list = this.session.list();
 
-	static List<Released> released() throws IOException {
-		return new ClassPathResource("released-views.txt", ProblemViewsTests.class)
+	static List<Views> views() throws IOException {
+		return new ClassPathResource("problem-views.txt", ProblemViewsTests.class)
 			.getContentAsString(StandardCharsets.UTF_8)
 			.lines()
 			.filter((line) -> !line.startsWith("#"))
 			.map((line) -> Arrays.stream(line.split("\\|", -1)).map(String::strip).toList())
-			.map((row) -> new Released(ProblemKind.valueOf(row.get(0)), row.get(1), row.get(2), row.get(3), row.get(4),
+			.map((row) -> new Views(ProblemKind.valueOf(row.get(0)), row.get(1), row.get(2), row.get(3), row.get(4),
 					row.get(5)))
 			.toList();
 	}
 
 	@ParameterizedTest
-	@MethodSource("released")
-	void eachKindHasItsReleasedViews(Released row) throws IOException {
+	@MethodSource("views")
+	void eachKindHasItsViews(Views row) throws IOException {
 		List<Degradation> events = new ArrayList<>();
 		this.session.listener((problem, over) -> events.add(problem));
 		Problem problem = row.problem();
@@ -49,7 +49,7 @@ class ProblemViewsTests {
 			.containsExactly(problem);
 		assertThat(this.list.forOperator().size() + this.list.warnings().size()).isOne();
 		assertThat(customerReads()).isEqualTo(row.customer());
-		assertThat(released().stream()
+		assertThat(views().stream()
 			.filter((other) -> !OperatorView.of(List.of(other.problem(), problem)).contains(problem))
 			.map((other) -> other.kind().name())
 			.collect(Collectors.joining(" "))).isEqualTo(row.hiddenBy());
@@ -121,7 +121,7 @@ class ProblemViewsTests {
 				0, 0, 0, null, List.of(), null, List.of());
 	}
 
-	record Released(ProblemKind kind, String reason, String subject, String effect, String customer, String hiddenBy) {
+	record Views(ProblemKind kind, String reason, String subject, String effect, String customer, String hiddenBy) {
 
 		Problem problem() {
 			return ProblemViewsTests.problem(this.kind, this.subject);

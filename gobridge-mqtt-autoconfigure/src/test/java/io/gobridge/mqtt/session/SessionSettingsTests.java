@@ -142,11 +142,11 @@ class SessionSettingsTests {
 	}
 
 	@Test
-	void defaultReconnectSettingsReadAsReleased() {
-		ReconnectSettings released = new ReconnectSettings(Duration.ofSeconds(1), Duration.ofMinutes(2), 2);
+	void defaultReconnectSettingsEqualTheirExplicitValues() {
+		ReconnectSettings explicit = new ReconnectSettings(Duration.ofSeconds(1), Duration.ofMinutes(2), 2);
 		assertThat(ReconnectSettings.DEFAULT.maxDelay()).isEqualTo(Duration.ofMinutes(2));
-		assertThat(ReconnectSettings.DEFAULT).isEqualTo(released)
-			.hasSameHashCodeAs(released)
+		assertThat(ReconnectSettings.DEFAULT).isEqualTo(explicit)
+			.hasSameHashCodeAs(explicit)
 			.hasToString("ReconnectSettings[initialDelay=PT1S, maxDelay=PT2M, multiplier=2.0]")
 			.isNotEqualTo(new ReconnectSettings(Duration.ofSeconds(2), Duration.ofMinutes(2), 2))
 			.isNotEqualTo(new ReconnectSettings(Duration.ofSeconds(1), Duration.ofSeconds(5), 2))

@@ -96,7 +96,7 @@ class IgnoredOptionsTests {
 	void eachSetterWithoutAnEffectIsNamedOnceAndNoOther(ProtocolVersion protocol, String ofMqtt5, CapturedOutput output)
 			throws Exception {
 		try (ScriptedBroker scripted = ScriptedBroker.run();
-				WireFixture wire = new WireFixture((session, options) -> ReleasedConnectTests.CASES.entrySet()
+				WireFixture wire = new WireFixture((session, options) -> ConnectOptionsPacketTests.CASES.entrySet()
 					.stream()
 					.filter((each) -> !each.getKey().contains(" "))
 					.forEach((each) -> each.getValue().accept(options)))) {

@@ -36,7 +36,7 @@ final class CheckpointStore {
 
 	/**
 	 * Which of the two files have an earlier format. The next write gives such a file a
-	 * new header, so that an earlier release refuses the file instead of misreading it.
+	 * new header, since the header has to name the format of the content.
 	 */
 	private final boolean[] outdated = new boolean[2];
 

@@ -104,8 +104,8 @@ public final class BacklogOrderBook {
 	}
 
 	/**
-	 * Writes the orders to a checkpoint. If there are none, nothing is written, so that
-	 * the checkpoint has the same format as in earlier releases.
+	 * Writes the orders to a checkpoint. If there are none, the checkpoint has no
+	 * trailer.
 	 */
 	void write(FieldWriter checkpoint) {
 		List<BacklogOrder> orders = List.copyOf(this.orders);

@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
  * marker -1, the {@link RouteHistory}, and the count of queues. Each queue then has its
  * number, its {@link QueueKey} and its {@link QueueProgress}. If there are
  * {@link BacklogOrder orders}, the checkpoint ends with a trailer: the version of their
- * format (1), their count, and each order. Earlier releases ignore the trailer, so they
- * keep the messages that were not yet discarded or moved.
+ * format (1), their count, and each order.
  */
 public final class QueueTable implements OwnerTable<InboxQueue> {
 

@@ -507,7 +507,10 @@ final class InboundMessageDispatcher {
 		return inbox.offer(stored, delivery, null, identifiers) == 0 && stored.size() == routes.size();
 	}
 
-	/** Leaves a message to the broker, or drops it at QoS 0. */
+	/**
+	 * Counts a message that is not taken: as dropped at QoS 0, and otherwise as left to
+	 * the broker.
+	 */
 	void refuse(int qos) {
 		if (qos == 0) {
 			this.statistics.shed(RouterStatistics.Shed.CLOSING);

@@ -259,9 +259,10 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	}
 
 	/**
-	 * Opens the inbox as the database has it, and stores what it lacks. The routes
-	 * continue from its progress, unless the session stops.
-	 * @throws io.gobridge.mqtt.store.StoreException if it cannot be read
+	 * Opens the inbox again after a failover, and stores the buffered messages that the
+	 * database has lost. Unless the session stops, the routes continue from the progress
+	 * that the database still has.
+	 * @throws io.gobridge.mqtt.store.StoreException if the inbox cannot be read
 	 */
 	public CompletableFuture<Void> reopenInbox(Path directory, Executor executor) {
 		if (this.stop == Stop.ENDED) {
@@ -633,17 +634,17 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		return this.lag;
 	}
 
-	/** What the routes have to do. */
+	/** Reports the routes' unsettled messages and stuck handlers. */
 	public HandlerWatch watch() {
 		return this.watch;
 	}
 
-	/** What has arrived for the routes. */
+	/** The routes' recent topics and messages, as recorded for operators. */
 	public Traffic traffic() {
 		return this.traffic;
 	}
 
-	/** What this router has counted. */
+	/** The counters behind the session's inbound meters. */
 	public RouterStatistics statistics() {
 		return this.context.statistics();
 	}

@@ -422,8 +422,8 @@ public class Receipt implements Settlement {
 	}
 
 	/**
-	 * The result of the acknowledgement, for a route that has just settled. Usually it is
-	 * known by now, and nobody can have attached a callback to it.
+	 * The result of the acknowledgement, for a route that has just settled. The result is
+	 * usually known by now, so the shared future is created only if a route has to wait.
 	 */
 	@SuppressWarnings("unchecked")
 	@Override

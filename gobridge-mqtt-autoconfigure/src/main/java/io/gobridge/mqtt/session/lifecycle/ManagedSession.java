@@ -95,7 +95,11 @@ public final class ManagedSession implements MqttSession {
 
 	private final Candidacy candidacy;
 
-	/** The engine replaces both, since it knows all parts of the session. */
+	/**
+	 * The starter and the stopper serve the application's calls of {@code start} and
+	 * {@code stop}. {@link #controlledBy} replaces them, since only the engine can start
+	 * and stop the session's stores and routes too.
+	 */
 	private volatile Supplier<CompletableFuture<Void>> starter = () -> {
 		begin();
 		return CompletableFuture.completedFuture(null);

@@ -8,8 +8,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -35,11 +33,9 @@ import org.springframework.core.io.ClassPathResource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Compares the CONNECT for each option with what release 1113f8de sent, in which Paho's
- * client wrote it. {@link #main} records that, with the release's classes on the class
- * path.
+ * Compares the CONNECT for each option with a recording of what Paho's client sends.
  */
-class ReleasedConnectTests {
+class ConnectOptionsPacketTests {
 
 	/** Each name begins with the setter that the case covers. */
 	static final Map<String, Consumer<MqttConnectionOptions>> CASES = new TreeMap<>();
@@ -86,16 +82,11 @@ class ReleasedConnectTests {
 		CASES.put("setWillMessageProperties null", (options) -> options.setWillMessageProperties(null));
 	}
 
-	/** Records to the file that the argument names. */
-	public static void main(String[] args) throws IOException {
-		Files.write(Path.of(args[0]), outcomes());
-	}
-
 	@Test
-	void eachOptionGivesTheReleasedConnectPacket() throws IOException {
-		String released = new ClassPathResource("connect-1113f8de.txt", getClass())
+	void eachOptionGivesTheRecordedConnectPacket() throws IOException {
+		String recorded = new ClassPathResource("paho-connect.txt", getClass())
 			.getContentAsString(StandardCharsets.UTF_8);
-		assertThat(outcomes()).containsExactlyElementsOf(released.lines().toList());
+		assertThat(outcomes()).containsExactlyElementsOf(recorded.lines().toList());
 	}
 
 	@Test
