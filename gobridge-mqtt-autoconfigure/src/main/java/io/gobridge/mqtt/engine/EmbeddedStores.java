@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.ReentrantLock;
 
 import io.gobridge.mqtt.outbox.EmbeddedOutbox;
 import io.gobridge.mqtt.runtime.Mutex;
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EmbeddedStores {
 
-	private static final ReentrantLock lock = new ReentrantLock();
+	private static final Mutex lock = new Mutex();
 
 	private static final Map<Path, Shared> stores = new HashMap<>();
 
@@ -35,15 +34,11 @@ public final class EmbeddedStores {
 	 */
 	public static Use use(Path directory, String keys) {
 		Path canonical = canonical(directory);
-		lock.lock();
-		try {
+		return lock.get(() -> {
 			Shared shared = stores.computeIfAbsent(canonical, (path) -> new Shared(new EmbeddedStore(path, keys)));
 			shared.users++;
 			return new Use(canonical, shared);
-		}
-		finally {
-			lock.unlock();
-		}
+		});
 	}
 
 	/**
@@ -134,18 +129,14 @@ public final class EmbeddedStores {
 				return;
 			}
 			this.store.close();
-			lock.lock();
-			try {
+			lock.run(() -> {
 				this.shared.users--;
 				if (this.shared.users == 0) {
 					stores.remove(this.path);
 					// Within the lock, so that the next user finds the file released.
 					this.shared.store.close();
 				}
-			}
-			finally {
-				lock.unlock();
-			}
+			});
 		}
 
 	}

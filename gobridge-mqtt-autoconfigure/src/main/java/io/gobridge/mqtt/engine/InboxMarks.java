@@ -96,11 +96,10 @@ public final class InboxMarks {
 			else if (!transaction.contains(TABLE, session)) {
 				transaction.put(TABLE, session, new byte[0]);
 			}
-		}).whenComplete((done, failure) -> {
-			if (failure != null) {
-				warn(session, failure);
-			}
-		}).exceptionally((failure) -> null);
+		}).exceptionally((failure) -> {
+			warn(session, failure);
+			return null;
+		});
 	}
 
 	/**

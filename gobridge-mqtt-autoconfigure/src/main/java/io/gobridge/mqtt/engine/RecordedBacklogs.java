@@ -81,7 +81,7 @@ record RecordedBacklogs(List<ArrivalTable.Entry> entries, Instant now) {
 
 	private static ExpiryHold unrecorded(String subject) {
 		return ExpiryHold.ofAll("no leader of " + subject + " has recorded its backlog. Check that it has a steady "
-				+ "leader, which runs this version, has a route with deduplicateBy, and may write to GOBRIDGE_OUTBOX_LEASE");
+				+ "leader, which has a route with deduplicateBy, and may write to GOBRIDGE_OUTBOX_LEASE");
 	}
 
 }

@@ -330,8 +330,7 @@ public final class ManagedSession implements MqttSession {
 
 	/** Like {@link #begin()}, but may stand by until it has {@link #takenOver}. */
 	public void begin(boolean standsBy) {
-		this.lifeLock.lock();
-		try {
+		this.lifeLock.run(() -> {
 			if (this.life == Life.STOPPING) {
 				throw new IllegalStateException("Session '" + name() + "' is being stopped");
 			}
@@ -347,10 +346,7 @@ public final class ManagedSession implements MqttSession {
 			// Within the lock, or a stop that follows at once could reach the session
 			// thread before the start that it ends.
 			this.loop.execute(() -> this.candidacy.start(standsBy));
-		}
-		finally {
-			this.lifeLock.unlock();
-		}
+		});
 	}
 
 	/**
@@ -383,15 +379,10 @@ public final class ManagedSession implements MqttSession {
 	 * may be at once
 	 */
 	public void quiesce(Runnable callback) {
-		CompletableFuture<Void> result;
-		this.lifeLock.lock();
-		try {
+		CompletableFuture<Void> result = this.lifeLock.get(() -> {
 			beginStop();
-			result = this.quiesced;
-		}
-		finally {
-			this.lifeLock.unlock();
-		}
+			return this.quiesced;
+		});
 		whenDone(result, Duration.ofSeconds(1), () -> result.complete(null), callback);
 	}
 
@@ -421,18 +412,13 @@ public final class ManagedSession implements MqttSession {
 	 * already is
 	 */
 	public void stop(Runnable callback) {
-		CompletableFuture<Void> result;
-		this.lifeLock.lock();
-		try {
+		CompletableFuture<Void> result = this.lifeLock.get(() -> {
 			GracefulStop stop = beginStop();
-			result = this.stopped;
 			if (stop != null) {
 				this.loop.execute(stop::end);
 			}
-		}
-		finally {
-			this.lifeLock.unlock();
-		}
+			return this.stopped;
+		});
 		whenDone(result, GracefulStop.overhead(this.inbound, this.leadership).plusSeconds(2), this::ended, callback);
 	}
 

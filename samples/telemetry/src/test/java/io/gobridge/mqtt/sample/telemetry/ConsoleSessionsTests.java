@@ -114,7 +114,7 @@ class ConsoleSessionsTests {
 				for (String text : List.of("0x87", "A replica takes the lead")) {
 					this.page.awaitText("#sessions", text);
 					assertThat(this.page.texts(".problem")).singleElement(STRING)
-						.containsPattern("^Not connected[^.:]*The broker refused the login")
+						.containsPattern("^Not connected[^.:]*Its user reads .The broker refused the login")
 						.doesNotContain("own-connection");
 					assertThat(this.page.text("#verdict")).isEqualTo("Not connected");
 				}
