@@ -9,35 +9,35 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CallDelivery implements DeliveryView {
 
-	private final MqttDelivery shared;
+	private final MqttDelivery original;
 
 	private byte @Nullable [] payload;
 
 	private byte @Nullable [] correlationData;
 
-	private CallDelivery(MqttDelivery shared) {
-		this.shared = shared;
+	private CallDelivery(MqttDelivery original) {
+		this.original = original;
 	}
 
 	/** Returns a view for one call. */
 	public static MqttDelivery of(MqttDelivery delivery) {
-		return new CallDelivery(shared(delivery));
+		return new CallDelivery(originalOf(delivery));
 	}
 
 	/** Returns the delivery behind a view, for the engine's code that only reads it. */
-	public static MqttDelivery shared(MqttDelivery delivery) {
-		return (delivery instanceof CallDelivery view) ? view.shared : delivery;
+	public static MqttDelivery originalOf(MqttDelivery delivery) {
+		return (delivery instanceof CallDelivery view) ? view.original : delivery;
 	}
 
 	@Override
 	public MqttDelivery original() {
-		return this.shared;
+		return this.original;
 	}
 
 	@Override
 	public synchronized byte[] payload() {
 		if (this.payload == null) {
-			this.payload = this.shared.payload().clone();
+			this.payload = this.original.payload().clone();
 		}
 		return this.payload;
 	}
@@ -45,7 +45,7 @@ public final class CallDelivery implements DeliveryView {
 	@Override
 	public synchronized byte @Nullable [] correlationData() {
 		if (this.correlationData == null) {
-			byte[] data = this.shared.correlationData();
+			byte[] data = this.original.correlationData();
 			this.correlationData = (data != null) ? data.clone() : null;
 		}
 		return this.correlationData;
@@ -54,28 +54,28 @@ public final class CallDelivery implements DeliveryView {
 	@Override
 	public @Nullable String responseTopic() {
 		// A stored message may still have an empty one.
-		String topic = this.shared.responseTopic();
+		String topic = this.original.responseTopic();
 		return (topic != null && !topic.isEmpty()) ? topic : null;
 	}
 
 	@Override
 	public int estimatedSize() {
-		return this.shared.estimatedSize();
+		return this.original.estimatedSize();
 	}
 
 	@Override
 	public String toString() {
-		return this.shared.toString();
+		return this.original.toString();
 	}
 
 	@Override
 	public boolean equals(@Nullable Object other) {
-		return other instanceof CallDelivery view && view.shared == this.shared;
+		return other instanceof CallDelivery view && view.original == this.original;
 	}
 
 	@Override
 	public int hashCode() {
-		return System.identityHashCode(this.shared);
+		return System.identityHashCode(this.original);
 	}
 
 }

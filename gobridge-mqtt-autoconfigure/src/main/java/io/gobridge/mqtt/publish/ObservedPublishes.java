@@ -68,7 +68,7 @@ final class ObservedPublishes implements PublishObservations {
 			.getParentObservation()) {
 			if (view.getContextView() instanceof ReceiverContext<?> receiver
 					&& receiver.getCarrier() instanceof MqttDelivery delivery) {
-				return CallDelivery.shared(delivery);
+				return CallDelivery.originalOf(delivery);
 			}
 		}
 		return null;

@@ -170,7 +170,7 @@ record PayloadArguments(HandlerMethodSettings settings, boolean beanValidation, 
 
 	/** Spares the call's copy of the payload, for an argument that exposes no array. */
 	private HandlerArgument ofSharedContent(HandlerArgument.OfDelivery argument) {
-		return ofContent((delivery) -> argument.resolve(CallDelivery.shared(delivery)));
+		return ofContent((delivery) -> argument.resolve(CallDelivery.originalOf(delivery)));
 	}
 
 	private PayloadConversion conversion(PayloadConversion.Target target, List<MessageConverter> converters,
@@ -291,12 +291,12 @@ record PayloadArguments(HandlerMethodSettings settings, boolean beanValidation, 
 
 		@Override
 		public @Nullable Object resolve(MqttDelivery delivery) {
-			return Reinterpreted.unwrap(convert(this.conversion, CallDelivery.shared(delivery), null));
+			return Reinterpreted.unwrap(convert(this.conversion, CallDelivery.originalOf(delivery), null));
 		}
 
 		@Override
 		public @Nullable Object resolve(HandlerInvocation invocation) {
-			return invocation.keep(convert(this.conversion, CallDelivery.shared(invocation.content()), null));
+			return invocation.keep(convert(this.conversion, CallDelivery.originalOf(invocation.content()), null));
 		}
 
 	}

@@ -49,7 +49,7 @@ final class Handlers {
 	}
 
 	MqttRouteHandler of(ModelRoute route) {
-		return (delivery, acknowledgment) -> handle(route, (Arrival) CallDelivery.shared(delivery), acknowledgment);
+		return (delivery, acknowledgment) -> handle(route, (Arrival) CallDelivery.originalOf(delivery), acknowledgment);
 	}
 
 	private @Nullable CompletionStage<?> handle(ModelRoute route, Arrival arrival, Acknowledgment acknowledgment) {

@@ -326,7 +326,7 @@ class BatchTests extends RouterFixture {
 
 		@Override
 		public Object read(MqttDelivery delivery) {
-			String text = ((Delivered) CallDelivery.shared(delivery)).text();
+			String text = ((Delivered) CallDelivery.originalOf(delivery)).text();
 			BatchTests.this.converted.add(text);
 			if (text.endsWith("!") || (text.endsWith("?") && !BatchTests.this.handled.isEmpty())) {
 				throw new MqttConversionException("of the test");

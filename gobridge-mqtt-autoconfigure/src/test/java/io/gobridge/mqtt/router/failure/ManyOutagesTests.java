@@ -169,7 +169,7 @@ class ManyOutagesTests extends RouterFixture {
 	}
 
 	private static String text(MqttDelivery delivery) {
-		return ((Delivered) CallDelivery.shared(delivery)).text();
+		return ((Delivered) CallDelivery.originalOf(delivery)).text();
 	}
 
 	private void store(String route, List<String> values) throws ConnectException {

@@ -341,11 +341,11 @@ class OutageTests extends RouterFixture {
 
 	private void handle(MqttDelivery delivery) throws Exception {
 		Exception current = this.failure;
-		this.calls.add(((Delivered) CallDelivery.shared(delivery)).text());
+		this.calls.add(((Delivered) CallDelivery.originalOf(delivery)).text());
 		if (current != null) {
 			throw current;
 		}
-		this.done.add(((Delivered) CallDelivery.shared(delivery)).text());
+		this.done.add(((Delivered) CallDelivery.originalOf(delivery)).text());
 	}
 
 	private void start(MqttRouteDefinitionBuilder route, String... messages) {

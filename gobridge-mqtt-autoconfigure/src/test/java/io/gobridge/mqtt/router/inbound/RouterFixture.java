@@ -189,7 +189,7 @@ public abstract class RouterFixture {
 	public MqttRouteDefinition automatic(String id, String topic) {
 		return MqttRouteDefinition.builder(id)
 			.topic(topic)
-			.handler((delivery) -> this.handled.add(id + ":" + ((Delivered) CallDelivery.shared(delivery)).text()))
+			.handler((delivery) -> this.handled.add(id + ":" + ((Delivered) CallDelivery.originalOf(delivery)).text()))
 			.build();
 	}
 
@@ -198,7 +198,7 @@ public abstract class RouterFixture {
 			.topic(topic)
 			.ackMode(AckMode.MANUAL)
 			.handler((delivery, acknowledgment) -> {
-				this.handled.add(id + ":" + ((Delivered) CallDelivery.shared(delivery)).text());
+				this.handled.add(id + ":" + ((Delivered) CallDelivery.originalOf(delivery)).text());
 				this.acknowledgments.add(acknowledgment);
 			})
 			.build();

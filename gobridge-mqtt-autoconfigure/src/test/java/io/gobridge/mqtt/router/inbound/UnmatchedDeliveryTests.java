@@ -378,7 +378,7 @@ class UnmatchedDeliveryTests extends RouterFixture {
 	}
 
 	private static String text(MqttDelivery delivery) {
-		return ((Delivered) CallDelivery.shared(delivery)).text();
+		return ((Delivered) CallDelivery.originalOf(delivery)).text();
 	}
 
 	@Test
