@@ -40,7 +40,8 @@
 		<spring-boot.version>4.2.1</spring-boot.version>
 		<paho.version>1.2.5</paho.version>
 		<hivemq-ce.version>2025.5</hivemq-ce.version>
-		<artemis-broker.version>2.58.0</artemis-broker.version>
+		<!-- 2.58.0 loses a part of the window when a client connects, which stalls the tests of small windows at random. -->
+		<artemis-broker.version>2.57.0</artemis-broker.version>
 		<activemq-classic.version>6.4.1</activemq-classic.version>
 		<moquette.version>0.17</moquette.version>
 		<hivemq-mqtt-client.version>1.4.2</hivemq-mqtt-client.version>
@@ -594,14 +595,14 @@
 			<!-- For running the compiled tests on an older Boot line: -Pboot-4.0 or -Pboot-4.1 -->
 			<id>boot-4.0</id>
 			<properties>
-				<spring-boot.version>4.0.11</spring-boot.version>
+				<spring-boot.version>4.0.10</spring-boot.version>
 				<test.verification/>
 			</properties>
 		</profile>
 		<profile>
 			<id>boot-4.1</id>
 			<properties>
-				<spring-boot.version>4.1.4</spring-boot.version>
+				<spring-boot.version>4.1.3</spring-boot.version>
 				<test.verification/>
 			</properties>
 		</profile>

@@ -2,8 +2,8 @@
 import org.springframework.boot.gradle.plugin.SpringBootPlugin
 
 plugins {
-	kotlin("jvm") version "2.5.0"
-	kotlin("plugin.spring") version "2.5.0"
+	kotlin("jvm") version "2.4.21"
+	kotlin("plugin.spring") version "2.4.21"
 	id("org.springframework.boot") version "4.2.1"
 }
 

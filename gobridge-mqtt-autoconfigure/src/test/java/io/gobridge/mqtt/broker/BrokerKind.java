@@ -18,8 +18,6 @@ import static io.gobridge.mqtt.broker.Difference.HANGS_ON_A_REPEATED_PUBLISH;
 import static io.gobridge.mqtt.broker.Difference.HIDES_RETAIN;
 import static io.gobridge.mqtt.broker.Difference.HIDES_THE_SESSION;
 import static io.gobridge.mqtt.broker.Difference.LEAKS_DOLLAR_TOPICS;
-import static io.gobridge.mqtt.broker.Difference.NEW_PACKET_IDENTIFIER;
-import static io.gobridge.mqtt.broker.Difference.NO_DUP;
 import static io.gobridge.mqtt.broker.Difference.NO_RETAINED_FOR_WILDCARDS;
 import static io.gobridge.mqtt.broker.Difference.NO_SHARED_SUBSCRIPTIONS;
 import static io.gobridge.mqtt.broker.Difference.OUT_OF_ORDER;
@@ -41,8 +39,8 @@ public enum BrokerKind {
 
 	HIVEMQ("HiveMQ CE 2025.5", 5, () -> true, HiveMqBroker::process, CONFIRMS_ANY_UNSUBSCRIBE),
 
-	ARTEMIS("Artemis 2.58.0", 5, () -> true, ArtemisBroker::process, COPY_FOR_EACH_FILTER, ALL_IDENTIFIERS_ON_EACH_COPY,
-			NO_DUP, NEW_PACKET_IDENTIFIER, OUT_OF_ORDER, WILL_WAITS_FOR_THE_SESSION),
+	ARTEMIS("Artemis 2.57.0", 5, () -> true, ArtemisBroker::process, COPY_FOR_EACH_FILTER, ALL_IDENTIFIERS_ON_EACH_COPY,
+			OUT_OF_ORDER, WILL_WAITS_FOR_THE_SESSION),
 
 	EMQX("EMQX 5.8.6", 5, EmqxBroker::available, EmqxBroker::run),
 

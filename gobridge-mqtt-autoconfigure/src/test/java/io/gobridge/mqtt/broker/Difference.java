@@ -74,11 +74,6 @@ public enum Difference {
 			"every copy is handled by the routes of all those filters: avoid overlapping filters",
 			"application.routes.OverlappingFiltersTests#copiesThatNameAllFiltersAreForTheRoutesOfAll"),
 
-	NO_DUP("MQTT-3.3.1-1", "sends a message again without DUP", "nothing: `MqttDelivery.duplicate()` is `false`", null),
-
-	NEW_PACKET_IDENTIFIER("MQTT-4.4.0-1", "sends an unfinished QoS 2 message again as a new one",
-			"nothing: it is handled twice, as at QoS 1", null),
-
 	OUT_OF_ORDER("MQTT-4.6.0-5", "at times sends messages of one topic out of order",
 			"nothing: they are handled in the order in which they come", null, true),
 

@@ -41,9 +41,12 @@ final class SubscribingConnection implements BareConnection {
 
 	private int topicAliasMaximum;
 
+	/**
+	 * Announces the limits of Artemis 2.58. The tests on a real broker have an older one.
+	 */
 	SubscribingConnection ofArtemis() {
 		this.topicAliasMaximum = 65_535;
-		return withMaximumPacketSize(268_435_455);
+		return withMaximumPacketSize(1_048_576);
 	}
 
 	SubscribingConnection withMaximumQos(int qos) {

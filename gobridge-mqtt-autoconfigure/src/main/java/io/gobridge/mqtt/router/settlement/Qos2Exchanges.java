@@ -57,7 +57,7 @@ public final class Qos2Exchanges {
 
 	/**
 	 * How many take up room on this connection. A broker that begins all over again after
-	 * a reconnect, as Artemis does, never continues the others.
+	 * a reconnect, as Artemis 2.55 does, never continues the others.
 	 */
 	int onTheirWay() {
 		return this.byIdentifier.size() - this.silent.get();

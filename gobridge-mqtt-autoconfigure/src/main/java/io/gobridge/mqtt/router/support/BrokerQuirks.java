@@ -10,8 +10,6 @@ public final class BrokerQuirks {
 
 	private static final int MAX_TOPIC_ALIAS = 65_535;
 
-	private static final long MAX_REMAINING_LENGTH = 268_435_455;
-
 	private static final long EMQX_PACKET_SIZE = 1_048_576;
 
 	private static final int EMQX_WINDOW = 32;
@@ -35,11 +33,12 @@ public final class BrokerQuirks {
 	}
 
 	/**
-	 * Whether the broker announces the limits that Artemis has by default over MQTT 5.
+	 * Whether the broker may be Artemis, which by default allows all topic aliases and
+	 * announces no Receive Maximum. Its packet size differs between versions. Taking
+	 * another broker for Artemis only delays the removal of a filter.
 	 */
 	public static boolean looksLikeArtemis(ConnAck broker) {
-		Long size = broker.maximumPacketSize();
-		return broker.topicAliasMaximum() == MAX_TOPIC_ALIAS && size != null && size == MAX_REMAINING_LENGTH;
+		return broker.topicAliasMaximum() == MAX_TOPIC_ALIAS && broker.receiveMaximum() == UNANNOUNCED;
 	}
 
 	/**
@@ -53,15 +52,11 @@ public final class BrokerQuirks {
 	/**
 	 * How many unacknowledged messages the broker sends at most. This is a guess, so use
 	 * it only in logs and reports. EMQX applies the Receive Maximum of its CONNACK also
-	 * to the messages that it sends. Before version 5.6, EMQX announces no Receive
-	 * Maximum.
+	 * to the messages that it sends.
 	 * @param asked our Receive Maximum
 	 */
 	public static int likelyWindow(ConnAck broker, int asked) {
-		if (!looksLikeEmqx(broker)) {
-			return asked;
-		}
-		return Math.min(asked, (broker.receiveMaximum() != UNANNOUNCED) ? broker.receiveMaximum() : EMQX_WINDOW);
+		return looksLikeEmqx(broker) ? Math.min(asked, broker.receiveMaximum()) : asked;
 	}
 
 	/**
@@ -72,9 +67,11 @@ public final class BrokerQuirks {
 		return broker.topicAliasMaximum() == MOSQUITTO_TOPIC_ALIASES && broker.maximumQos() == 2;
 	}
 
+	/** Before version 5.6, EMQX announces the same limits as Artemis 2.58. */
 	private static boolean looksLikeEmqx(ConnAck broker) {
 		Long size = broker.maximumPacketSize();
-		return broker.topicAliasMaximum() == MAX_TOPIC_ALIAS && size != null && size == EMQX_PACKET_SIZE;
+		return broker.topicAliasMaximum() == MAX_TOPIC_ALIAS && size != null && size == EMQX_PACKET_SIZE
+				&& !looksLikeArtemis(broker);
 	}
 
 }

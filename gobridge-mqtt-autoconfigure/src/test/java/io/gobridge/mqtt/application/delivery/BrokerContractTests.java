@@ -342,11 +342,12 @@ class BrokerContractTests {
 				.filter((publish) -> text(publish.payload()).equals("0"))
 				.toList();
 			assertThat(copies).hasSize(2);
-			boolean sameIdentifier = copies.get(0).packetId() == copies.get(1).packetId();
-			differs(Difference.NO_DUP, !copies.get(1).duplicate());
-			differs(Difference.NEW_PACKET_IDENTIFIER, copies.get(0).qos() == 2, !sameIdentifier);
+			assertThat(copies.get(1).duplicate()).isTrue();
+			if (copies.get(0).qos() == 2) {
+				assertThat(copies.get(1).packetId()).isEqualTo(copies.get(0).packetId());
+			}
 			List<String> expected = new ArrayList<>(numbers(5));
-			if (copies.get(0).qos() == 1 || !sameIdentifier || this.kind.has(Difference.HIDES_THE_SESSION)) {
+			if (copies.get(0).qos() == 1 || this.kind.has(Difference.HIDES_THE_SESSION)) {
 				expected.add(0, "0");
 			}
 			assertThat(received).containsExactlyInAnyOrderElementsOf(expected);

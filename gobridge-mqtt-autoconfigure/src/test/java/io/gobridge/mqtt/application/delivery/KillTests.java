@@ -74,9 +74,7 @@ class KillTests {
 				lives.get(lives.size() - 1).process().kill();
 				lives.add(live(broker, number));
 			});
-			if (!this.kind.has(Difference.NEW_PACKET_IDENTIFIER)) {
-				assertThat(lives).allSatisfy(KillTests::handledNothingTwice);
-			}
+			assertThat(lives).allSatisfy(KillTests::handledNothingTwice);
 			if (!this.kind.has(Difference.GRANTS_QOS_1)) {
 				assertThat(this.folder.resolve("log")).content().doesNotContain("ERROR");
 			}

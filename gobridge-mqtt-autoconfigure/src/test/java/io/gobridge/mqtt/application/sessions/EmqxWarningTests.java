@@ -44,7 +44,7 @@ class EmqxWarningTests {
 	private Path store;
 
 	@ParameterizedTest
-	@CsvSource({ "32, 60000, 1", "32, 10, 1", "0, 60000, 1", "1000, 60000, 0", "1000, 192, 0" })
+	@CsvSource({ "32, 60000, 1", "32, 10, 1", "0, 60000, 0", "1000, 60000, 0", "1000, 192, 0" })
 	void defaultLimitsGetOneWarning(int maxInflight, int asked, int warnings, CapturedOutput output) {
 		this.emqx.maxInflight(maxInflight);
 		runner("a").withPropertyValues("gobridge.mqtt.session.receive-maximum=" + asked).run((context) -> {
@@ -66,8 +66,7 @@ class EmqxWarningTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "32, 32, 100 % used (32 of 32)", "0, 32, 100 % used (32 of 32)", "0, 40, 0 % used (40 of 60000)",
-			"1000, 40, 4 % used (40 of 1000)" })
+	@CsvSource({ "32, 32, 100 % used (32 of 32)", "0, 40, 0 % used (40 of 60000)", "1000, 40, 4 % used (40 of 1000)" })
 	void reportsGiveTheBrokersWindow(int maxInflight, int messages, String expected, CapturedOutput output) {
 		this.emqx.maxInflight(maxInflight);
 		runner("a").withPropertyValues("gobridge.mqtt.preset=none", "gobridge.mqtt.session.receive-maximum=60000")
