@@ -1,11 +1,14 @@
 package io.gobridge.mqtt.autoconfigure;
 
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
 import javax.sql.DataSource;
+
+import org.jspecify.annotations.Nullable;
 
 import io.gobridge.mqtt.autoconfigure.properties.ConnectionProperties;
 import io.gobridge.mqtt.autoconfigure.properties.JdbcProperties;
@@ -124,18 +127,16 @@ public final class MqttJdbcAutoConfiguration {
 
 		/**
 		 * The sessions share the tables: they are created if any of them wants that.
+		 * Returns {@code null} if no session uses them.
 		 */
-		private static DatabaseInitializationMode mode(MqttProperties properties,
+		private static @Nullable DatabaseInitializationMode mode(MqttProperties properties,
 				Predicate<ConnectionProperties> users) {
-			List<DatabaseInitializationMode> modes = sessions(properties, users).values()
+			return sessions(properties, users).values()
 				.stream()
 				.map((connection) -> connection.getJdbc().getInitializeSchema())
-				.toList();
-			if (modes.contains(DatabaseInitializationMode.ALWAYS)) {
-				return DatabaseInitializationMode.ALWAYS;
-			}
-			return modes.contains(DatabaseInitializationMode.EMBEDDED) ? DatabaseInitializationMode.EMBEDDED
-					: DatabaseInitializationMode.NEVER;
+				.min(Comparator.comparing(List.of(DatabaseInitializationMode.ALWAYS,
+						DatabaseInitializationMode.EMBEDDED, DatabaseInitializationMode.NEVER)::indexOf))
+				.orElse(null);
 		}
 
 	}

@@ -215,7 +215,6 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 	private List<DeadLetterGroup> groups(JdbcTemplate template, JdbcSlice slice) {
 		GroupTally tally = new GroupTally();
 		Set<Long> redriveTimes = new TreeSet<>();
-		String latest = this.table.recordsRedrives(template) ? "MAX(REDRIVE_AT)" : "NULL";
 		RowCallbackHandler add = (row) -> {
 			tally.add(group(row, null));
 			if (row.getObject("LATEST_REDRIVE") != null) {
@@ -223,7 +222,7 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 			}
 		};
 		select(template, slice, GROUP + ", COUNT(*) AS RECORDS, MIN(FAILED_AT) AS FIRST_AT, MAX(FAILED_AT) AS LAST_AT, "
-				+ latest + " AS LATEST_REDRIVE", " GROUP BY " + GROUP)
+				+ "MAX(REDRIVE_AT) AS LATEST_REDRIVE", " GROUP BY " + GROUP)
 			.query(add);
 		// Read the latest failed redrives of all groups together. A statement per group
 		// would scan the slice each time.

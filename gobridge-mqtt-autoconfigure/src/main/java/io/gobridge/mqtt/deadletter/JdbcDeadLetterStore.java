@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-import io.gobridge.mqtt.store.BrokerSchema;
 import io.gobridge.mqtt.store.JdbcFailures;
 import io.gobridge.mqtt.store.JdbcLease;
 import io.gobridge.mqtt.store.JdbcStatements;
@@ -27,18 +26,17 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 
 /**
  * Dead letters in the application's database, shared by all instances. Only the database
- * limits their number. Each application has its own; tables from before schema version 3
- * cannot tell them apart.
+ * limits their number. Each application has its own.
  */
 public final class JdbcDeadLetterStore implements DeadLetterStore {
 
 	private static final String INSERT = "INSERT INTO GOBRIDGE_DEAD_LETTER (" + JdbcDeadLetterTable.METADATA
-			+ ", PAYLOAD, PROPERTIES%s) " + "VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?%s)";
+			+ ", PAYLOAD, PROPERTIES, APPLICATION_NAME) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)";
 
 	/** Copies a row. The parameters are the copy's ID and the original's. */
 	private static final String COPY = "INSERT INTO GOBRIDGE_DEAD_LETTER (" + JdbcDeadLetterTable.METADATA
-			+ ", PAYLOAD, PROPERTIES) SELECT " + JdbcDeadLetterTable.METADATA.replaceFirst("ID", "?")
-			+ ", PAYLOAD, PROPERTIES FROM GOBRIDGE_DEAD_LETTER WHERE ID = ?";
+			+ ", PAYLOAD, PROPERTIES, APPLICATION_NAME) SELECT " + JdbcDeadLetterTable.METADATA.replaceFirst("ID", "?")
+			+ ", PAYLOAD, PROPERTIES, APPLICATION_NAME FROM GOBRIDGE_DEAD_LETTER WHERE ID = ?";
 
 	private static final String FIND = "SELECT " + JdbcDeadLetterTable.METADATA + ", PAYLOAD, PROPERTIES";
 
@@ -73,15 +71,6 @@ public final class JdbcDeadLetterStore implements DeadLetterStore {
 		this.gauge = new JdbcDeadLetterGauge(store, nanoTime);
 	}
 
-	/**
-	 * Whether the table records the application of a dead letter.
-	 * @param template the database
-	 * @return {@code false} before schema version 3
-	 */
-	public static boolean hasApplicationColumn(JdbcTemplate template) {
-		return JdbcDeadLetterTable.hasColumn(template, "APPLICATION_NAME");
-	}
-
 	@Override
 	public CompletableFuture<Void> write(DeadLetter deadLetter) {
 		String id = deadLetter.id();
@@ -89,7 +78,7 @@ public final class JdbcDeadLetterStore implements DeadLetterStore {
 				(template) -> JdbcStatements.rewrite(template, "GOBRIDGE_DEAD_LETTER", "QOS", "ID", id))
 			.exceptionallyCompose((thrown) -> {
 				SQLException cause = JdbcFailures.sqlException(thrown);
-				return (cause != null && BrokerSchema.isMissingOrForbidden(cause))
+				return (cause != null && JdbcFailures.isMissingOrForbidden(cause))
 						? write(deadLetter, (template) -> confirmWithoutUpdate(template, id))
 						: CompletableFuture.failedFuture(thrown);
 			});
@@ -100,7 +89,7 @@ public final class JdbcDeadLetterStore implements DeadLetterStore {
 			JdbcClient client = JdbcClient.create(template);
 			// An earlier attempt may have been committed even though it failed.
 			if (client.sql(EXISTS).param(deadLetter.id()).query(Long.class).single() == 0) {
-				insert(template, deadLetter, this.table.recordsApplication(template));
+				insert(template, deadLetter);
 			}
 			else {
 				confirmExisting.accept(template);
@@ -132,13 +121,13 @@ public final class JdbcDeadLetterStore implements DeadLetterStore {
 		return this.store.update((template) -> template.update(COPY, "", ""));
 	}
 
-	private void insert(JdbcTemplate template, DeadLetter deadLetter, boolean owned) {
+	private void insert(JdbcTemplate template, DeadLetter deadLetter) {
 		DeadLetterMetadata metadata = deadLetter.metadata();
 		byte[] properties = DeadLetterCodec.properties(deadLetter);
 		PacketLimit.check(template, metadata.topic() + metadata.route() + metadata.removedFilter()
 				+ metadata.exceptionClass() + metadata.exceptionMessage(), deadLetter.delivery().payload(), properties);
 		JdbcClient.create(template)
-			.sql(owned ? INSERT.formatted(", APPLICATION_NAME", ", ?") : INSERT.formatted("", ""))
+			.sql(INSERT)
 			.param(metadata.id())
 			.param(JdbcDeadLetterTable.text("SESSION_NAME", metadata.session()))
 			.param(JdbcDeadLetterTable.text("ROUTE", metadata.route()))
@@ -156,7 +145,7 @@ public final class JdbcDeadLetterStore implements DeadLetterStore {
 			.param(metadata.direction().name())
 			.param(deadLetter.delivery().payload())
 			.param(properties)
-			.params(owned ? List.of(this.table.application()) : List.of())
+			.param(this.table.application())
 			.update();
 	}
 
@@ -185,33 +174,24 @@ public final class JdbcDeadLetterStore implements DeadLetterStore {
 
 	@Override
 	public void recordRedrive(String id, FailedRedrive redrive) {
-		this.store.<Integer>call((template) -> {
-			if (!this.table.recordsRedrives(template)) {
-				return 0;
-			}
-			return this.table
-				.restrict(template, RECORD_REDRIVE, "ID = ?", redrive.at().toEpochMilli(),
-						JdbcDeadLetterTable.text("REDRIVE_MESSAGE", redrive.message()),
-						JdbcDeadLetterTable.text("REDRIVE_EXCEPTION_CLASS", redrive.exceptionClass()),
-						JdbcDeadLetterTable.text("REDRIVE_EXCEPTION_MESSAGE", redrive.exceptionMessage()),
-						redrive.valueFree())
-				.param(JdbcDeadLetterTable.comparable(id))
-				.update();
-		});
+		this.store.<Integer>call((template) -> this.table.restrict(template, RECORD_REDRIVE, "ID = ?",
+				redrive.at().toEpochMilli(), JdbcDeadLetterTable.text("REDRIVE_MESSAGE", redrive.message()),
+				JdbcDeadLetterTable.text("REDRIVE_EXCEPTION_CLASS", redrive.exceptionClass()),
+				JdbcDeadLetterTable.text("REDRIVE_EXCEPTION_MESSAGE", redrive.exceptionMessage()), redrive.valueFree())
+			.param(JdbcDeadLetterTable.comparable(id))
+			.update());
 	}
 
 	@Override
 	public Map<String, FailedRedrive> lastRedrives(Collection<String> ids) {
 		return ids.isEmpty() ? Map.of() : this.store.call((template) -> {
 			Map<String, FailedRedrive> redrives = new HashMap<>();
-			if (this.table.recordsRedrives(template)) {
-				RowCallbackHandler add = (row) -> redrives.put(row.getString("ID"), JdbcDeadLetterTable.redrive(row));
-				this.table
-					.ownRows(template, "SELECT ID, " + JdbcDeadLetterTable.REDRIVE,
-							"REDRIVE_AT IS NOT NULL AND ID " + JdbcStatements.in(ids.size()))
-					.params(ids.stream().map(JdbcDeadLetterTable::comparable).toList())
-					.query(add);
-			}
+			RowCallbackHandler add = (row) -> redrives.put(row.getString("ID"), JdbcDeadLetterTable.redrive(row));
+			this.table
+				.ownRows(template, "SELECT ID, " + JdbcDeadLetterTable.REDRIVE,
+						"REDRIVE_AT IS NOT NULL AND ID " + JdbcStatements.in(ids.size()))
+				.params(ids.stream().map(JdbcDeadLetterTable::comparable).toList())
+				.query(add);
 			return redrives;
 		});
 	}

@@ -10,14 +10,9 @@ import io.gobridge.mqtt.transaction.Database;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.core.ResultSetExtractor;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
-/**
- * Gives access to one application's rows in the table of dead letters, with any schema
- * version of that table. As long as a column of a newer version is missing, each access
- * checks for that column again, since another instance may upgrade the schema.
- */
+/** Gives access to one application's rows in the table of dead letters. */
 final class JdbcDeadLetterTable {
 
 	static final String METADATA = "ID, SESSION_NAME, ROUTE, TOPIC, REMOVED_FILTER, QOS, RETAINED, PAYLOAD_SIZE, "
@@ -30,48 +25,9 @@ final class JdbcDeadLetterTable {
 
 	private final boolean includeUnowned;
 
-	private volatile boolean hasApplicationColumn;
-
-	private volatile boolean hasRedriveColumns;
-
 	JdbcDeadLetterTable(@Nullable String application, boolean includeUnowned) {
 		this.application = application;
 		this.includeUnowned = includeUnowned;
-	}
-
-	static boolean hasColumn(JdbcTemplate template, String name) {
-		ResultSetExtractor<Boolean> hasColumn = (rows) -> {
-			for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
-				if (name.equalsIgnoreCase(rows.getMetaData().getColumnName(i))) {
-					return true;
-				}
-			}
-			return false;
-		};
-		return Boolean.TRUE.equals(template.query("SELECT * FROM GOBRIDGE_DEAD_LETTER WHERE 1 = 0", hasColumn));
-	}
-
-	/**
-	 * Whether the table has the column for the application's name, which schema version 3
-	 * adds.
-	 */
-	boolean recordsApplication(JdbcTemplate template) {
-		if (!this.hasApplicationColumn && hasColumn(template, "APPLICATION_NAME")) {
-			this.hasApplicationColumn = true;
-		}
-		return this.hasApplicationColumn;
-	}
-
-	/**
-	 * Whether the table has the columns for failed redrives. Schema version 5 adds
-	 * {@code REDRIVE_AT} as the last of these columns, so its presence proves that the
-	 * others exist.
-	 */
-	boolean recordsRedrives(JdbcTemplate template) {
-		if (!this.hasRedriveColumns && hasColumn(template, "REDRIVE_AT")) {
-			this.hasRedriveColumns = true;
-		}
-		return this.hasRedriveColumns;
 	}
 
 	JdbcText application() {
@@ -84,19 +40,15 @@ final class JdbcDeadLetterTable {
 	}
 
 	/**
-	 * Prepares a statement that is restricted to the rows of this application. In a table
-	 * without the column APPLICATION_NAME, those are all rows. With
+	 * Prepares a statement that is restricted to the rows of this application. With
 	 * {@code includeUnowned}, they include the rows that name no application.
 	 * @param statement the part of the statement before WHERE
 	 * @param parameters the parameters of that part
 	 */
 	JdbcClient.StatementSpec restrict(JdbcTemplate template, String statement, String condition, Object... parameters) {
-		JdbcClient client = JdbcClient.create(template);
-		if (!recordsApplication(template)) {
-			return client.sql(statement + " WHERE " + condition).params(parameters);
-		}
 		String unowned = this.includeUnowned ? " OR APPLICATION_NAME IS NULL" : "";
-		return client.sql(statement + " WHERE (APPLICATION_NAME = ?" + unowned + ") AND " + condition)
+		return JdbcClient.create(template)
+			.sql(statement + " WHERE (APPLICATION_NAME = ?" + unowned + ") AND " + condition)
 			.params(parameters)
 			.param(application());
 	}

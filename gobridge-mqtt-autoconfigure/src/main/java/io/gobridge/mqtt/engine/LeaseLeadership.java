@@ -39,7 +39,7 @@ import io.gobridge.mqtt.session.ProblemKind;
 import io.gobridge.mqtt.session.SessionSnapshot;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
-import io.gobridge.mqtt.store.BrokerSchema;
+import io.gobridge.mqtt.store.JdbcFailures;
 import io.gobridge.mqtt.store.JdbcRefusal;
 import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.store.UnansweredRequestException;
@@ -339,11 +339,10 @@ public final class LeaseLeadership implements Leadership, GrantSource, ReplicaSt
 		if (DUPLICATE_PREPARED_STATEMENT.equals(failure.getSQLState())) {
 			return "Behind PgBouncer, add prepareThreshold=0 to the JDBC URL.";
 		}
-		if (!BrokerSchema.isMissingOrForbidden(failure)) {
+		if (!JdbcFailures.isMissingOrForbidden(failure)) {
 			return REACH_IT;
 		}
-		return StatementRunner.schemaAdvice(this.candidate.dataSource())
-				+ "If the tables GOBRIDGE_SESSION_LEASE and GOBRIDGE_INBOX are missing, set "
+		return StatementRunner.schemaAdvice(this.candidate.dataSource()) + "If tables are missing, set "
 				+ "gobridge.mqtt.jdbc.initialize-schema=always, or run the scripts in "
 				+ "io/gobridge/mqtt/store/jdbc/migration. Otherwise check the user's privileges.";
 	}

@@ -145,7 +145,7 @@ final class SharedInboxCheck {
 		this.readFor = null;
 		if (lease.number() != 0) {
 			String application = this.candidate.lastApplication();
-			row = this.candidate.brokers().isMissing() ? null : this.candidate.brokers().read();
+			row = this.candidate.brokers().read();
 			// An address that was never reached, such as a mistyped one, owns nothing.
 			Owner owner = new Owner(
 					application.equals(this.candidate.identity().application()) ? rule.application() : application,
@@ -153,7 +153,7 @@ final class SharedInboxCheck {
 			this.other = rule.owns(owner.application(), owner.broker()) ? null : owner;
 		}
 		this.readFor = lease;
-		this.provisional = !this.candidate.isFree() && !this.candidate.brokers().isMissing()
+		this.provisional = !this.candidate.isFree()
 				&& !(row != null && row.reached() && row.holder().equals(lease.holder()));
 		this.nextRead = now + this.readPauses.next().toNanos();
 	}

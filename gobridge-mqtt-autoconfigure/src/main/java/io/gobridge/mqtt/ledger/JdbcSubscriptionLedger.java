@@ -33,11 +33,7 @@ public final class JdbcSubscriptionLedger implements SubscriptionLedger {
 
 	private static final String BEGIN = "INSERT INTO GOBRIDGE_LEDGER (SESSION_KEY) VALUES (?)";
 
-	/**
-	 * The protocol is in a column that only sessions of MQTT 3.1.1 need, so tables that
-	 * an earlier version made can be read without it.
-	 */
-	private static final String HISTORY = "SELECT LAST_SEEN_AT, EXPIRY_SECONDS, L.* FROM GOBRIDGE_LEDGER L "
+	private static final String HISTORY = "SELECT LAST_SEEN_AT, EXPIRY_SECONDS, PROTOCOL_LEVEL FROM GOBRIDGE_LEDGER "
 			+ "WHERE SESSION_KEY = ?";
 
 	private static final String SPEAK = "UPDATE GOBRIDGE_LEDGER SET PROTOCOL_LEVEL = ? WHERE SESSION_KEY = ?";

@@ -56,7 +56,10 @@ public final class JdbcOutbox implements Outbox {
 	/** A receipt: the message is done, and has an empty failure if it was confirmed. */
 	private static final int DONE = 1;
 
-	/** Ends the name of a lease's holder, unless it is a release that leaves none. */
+	/**
+	 * Ends the name of a lease's holder. Without it, a replica of cf3a79a6 would count a
+	 * row that is gone as sent.
+	 */
 	private static final String LEAVES_RECEIPTS = " receipts-1";
 
 	private static final long KEPT_MILLIS = Duration.ofHours(1).toMillis();
@@ -143,9 +146,6 @@ public final class JdbcOutbox implements Outbox {
 	 * start.
 	 */
 	private volatile long lastPosition;
-
-	/** Whether the last question for outcomes found a sender that leaves no receipts. */
-	private volatile boolean withoutReceipts;
 
 	private volatile boolean closed;
 
@@ -472,7 +472,7 @@ public final class JdbcOutbox implements Outbox {
 	}
 
 	private CompletableFuture<Void> leaveReceipts(Collection<String> keys, String failure, long keptMillis) {
-		// Every release deletes a receipt an hour after its time.
+		// A sender deletes a receipt an hour after its time, so date it back.
 		long time = this.clock.now().toEpochMilli() + keptMillis - KEPT_MILLIS;
 		return takeOut(RECEIPT,
 				keys.stream().map((key) -> new Object[] { text("FAILURE", failure), time, new byte[0], key }).toList());
@@ -487,28 +487,14 @@ public final class JdbcOutbox implements Outbox {
 	public CompletableFuture<Map<String, String>> outcomes(Collection<String> ids) {
 		List<String> asked = List.copyOf(ids);
 		if (asked.isEmpty()) {
-			this.withoutReceipts = false;
 			return CompletableFuture.completedFuture(Map.of());
 		}
 		return this.store.submitJointly((template) -> outcomes(template, asked));
 	}
 
-	/**
-	 * During an update, a row that is gone counts as sent, as it does for the release.
-	 */
-	private boolean mayLackReceipts(JdbcTemplate template) {
-		boolean before = this.withoutReceipts;
-		String holder = this.lease.holder(template);
-		if (holder != null) {
-			this.withoutReceipts = !holder.endsWith(LEAVES_RECEIPTS);
-		}
-		return before || this.withoutReceipts;
-	}
-
 	private Map<String, String> outcomes(JdbcTemplate template, List<String> asked) {
-		String gone = mayLackReceipts(template) ? "" : StoredFailure.VANISHED;
 		Map<String, String> outcomes = new HashMap<>();
-		asked.forEach((id) -> outcomes.put(id, gone));
+		asked.forEach((id) -> outcomes.put(id, StoredFailure.VANISHED));
 		List<Object[]> told = new ArrayList<>();
 		for (List<String> part : JdbcStatements.parts(asked, PART)) {
 			JdbcClient.create(template).sql(FIND).param("messages", part).query((row) -> {

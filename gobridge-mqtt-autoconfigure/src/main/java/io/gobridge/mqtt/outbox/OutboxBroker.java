@@ -4,14 +4,11 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 import io.gobridge.mqtt.store.BrokerName;
-import io.gobridge.mqtt.store.BrokerSchema;
-import io.gobridge.mqtt.store.JdbcFailures;
 import io.gobridge.mqtt.store.JdbcStatements;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.JdbcText;
@@ -39,8 +36,6 @@ public final class OutboxBroker {
 
 	private static final Duration PAUSE = Duration.ofMillis(200);
 
-	private final BrokerSchema schema;
-
 	private final String outbox;
 
 	private final StoreRule rule;
@@ -55,8 +50,7 @@ public final class OutboxBroker {
 	 * Creates the record without reading it.
 	 * @param outbox the name of the outbox
 	 */
-	public OutboxBroker(BrokerSchema schema, String outbox, StoreRule rule) {
-		this.schema = schema;
+	public OutboxBroker(String outbox, StoreRule rule) {
 		this.outbox = outbox;
 		this.rule = rule;
 		this.admitted = rule.takesAnyOutbox();
@@ -123,8 +117,7 @@ public final class OutboxBroker {
 					: takeIfAbandoned(recorded.get(0), take, size);
 			return taken.thenCompose((held) -> {
 				this.rule.refuseOutbox(null);
-				return (held && !this.schema.isMissing() && !recorded.contains(this.rule.broker()))
-						? unlessMissing(store.submitJointly(this::record), true)
+				return (held && !recorded.contains(this.rule.broker())) ? store.submitJointly(this::record)
 						: CompletableFuture.completedFuture(held);
 			});
 		});
@@ -162,23 +155,7 @@ public final class OutboxBroker {
 	}
 
 	private CompletableFuture<List<BrokerName>> read(JdbcStore store) {
-		return this.schema.isMissing() ? CompletableFuture.completedFuture(List.of())
-				: unlessMissing(store.submitJointly(this::read), List.of());
-	}
-
-	private <T> CompletableFuture<T> unlessMissing(CompletableFuture<T> operation, T otherwise) {
-		return operation.exceptionallyCompose((failure) -> {
-			SQLException cause = JdbcFailures.sqlException(failure);
-			return (cause != null && this.schema.explains(cause)) ? CompletableFuture.completedFuture(otherwise)
-					: CompletableFuture.failedFuture(failure);
-		});
-	}
-
-	private List<BrokerName> read(JdbcTemplate sql) {
-		if (!this.schema.isKnown()) {
-			this.schema.found(Objects.requireNonNullElse(sql.queryForObject(BrokerSchema.VERSION, Integer.class), 0));
-		}
-		return this.schema.isMissing() ? List.of() : sql.execute(this::query);
+		return store.submitJointly((sql) -> sql.execute(this::query));
 	}
 
 	private List<BrokerName> query(Connection connection) throws SQLException {
@@ -189,7 +166,7 @@ public final class OutboxBroker {
 		BrokerName broker = this.rule.broker();
 		Object[] values = { text("ADDRESSES", broker.addresses()), text("CLUSTER_ID", broker.clusterId()),
 				text("OUTBOX", this.outbox) };
-		sql.update(read(sql).isEmpty() ? CREATE : CHANGE, values);
+		sql.update(sql.execute(this::query).isEmpty() ? CREATE : CHANGE, values);
 		return true;
 	}
 

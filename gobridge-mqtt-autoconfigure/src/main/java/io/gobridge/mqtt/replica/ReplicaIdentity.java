@@ -30,8 +30,7 @@ public record ReplicaIdentity(String clientId, String application) {
 
 	/**
 	 * Identifies a provided session by its name, since its client identifier can change
-	 * at run time. The resulting key is stored in place of the client identifier, so that
-	 * earlier releases can still find the inbox.
+	 * at run time. The resulting key is stored in place of the client identifier.
 	 */
 	public static ReplicaIdentity ofProvided(String application, String session) {
 		return new ReplicaIdentity(PROVIDED + application + "/" + session + END, application);

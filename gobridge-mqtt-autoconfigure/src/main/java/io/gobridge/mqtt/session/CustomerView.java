@@ -92,20 +92,15 @@ public final class CustomerView {
 
 	/**
 	 * Returns what a leader tells a standby about an error: the customer's sentence, and
-	 * then the error itself for operators. A standby of an earlier release shows all of
-	 * this to the customer, so an error that may name a store or a bean is left out.
+	 * then the error itself for operators.
 	 */
 	public @Nullable String forStandby(@Nullable String error) {
-		if (error == null) {
-			return null;
-		}
-		String shown = shown(error);
-		return (shown.equals(WITHHELD) || shown.equals(MIGRATION)) ? shown : shown + SEPARATOR + error;
+		return (error != null) ? shown(error) + SEPARATOR + error : null;
 	}
 
 	/**
 	 * Takes over a leader's text from {@link #forStandby}, and returns the error for
-	 * operators.
+	 * operators. A leader of cf3a79a6 may send only the customer's sentence.
 	 */
 	public String fromLeader(String answer) {
 		String[] texts = answer.split(SEPARATOR, 2);

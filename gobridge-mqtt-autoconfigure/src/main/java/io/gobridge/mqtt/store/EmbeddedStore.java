@@ -171,7 +171,8 @@ public final class EmbeddedStore implements AutoCloseable {
 		}
 		this.worker.keepOpenFor(this);
 		if (isRefusing()) {
-			// It began to refuse meanwhile, and must not be left with the lock.
+			// The store began to refuse operations after the first check. Undo
+			// keepOpenFor, or the directory would stay locked for an unused store.
 			this.worker.release(this);
 		}
 		return this.worker.enqueue(operation);

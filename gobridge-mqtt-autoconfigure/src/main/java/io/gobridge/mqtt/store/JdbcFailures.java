@@ -84,7 +84,7 @@ public final class JdbcFailures {
 			return failure(Kind.UNAVAILABLE, "refused a statement" + state + ((sql != null) ? JdbcRefusal
 				.explain(sql) : ""), this.schemaAdvice
 						+ "If tables or columns are missing, set gobridge.mqtt.jdbc.initialize-schema=always, or run "
-						+ "the scripts in io/gobridge/mqtt/store/jdbc/migration in order (they supersede upgrade-gobridge-*.sql). "
+						+ "the scripts in io/gobridge/mqtt/store/jdbc/migration in order. "
 						+ "Otherwise check the user's privileges, and that the database is " + Database.names("or")
 						+ ".",
 					ex);
@@ -92,12 +92,12 @@ public final class JdbcFailures {
 		if (isTooLarge(ex, sql)) {
 			return failure(Kind.TOO_LARGE, "does not accept that much at once" + state,
 					"Raise the limit of the database, max_allowed_packet for example, or compare the tables with the "
-							+ "script for this database in io/gobridge/mqtt/store/jdbc.",
+							+ "scripts in io/gobridge/mqtt/store/jdbc/migration.",
 					null);
 		}
 		if (ex instanceof DataIntegrityViolationException || SqlError.CHECK_VIOLATED.is(sql)) {
 			return failure(Kind.REFUSED, "refused the data" + state,
-					"Compare the tables with the script for this database in io/gobridge/mqtt/store/jdbc.", null);
+					"Compare the tables with the scripts in io/gobridge/mqtt/store/jdbc/migration.", null);
 		}
 		if (DatabaseFailures.isReadOnly(ex)) {
 			if (!TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
@@ -143,6 +143,14 @@ public final class JdbcFailures {
 	public static boolean isBadStatement(@Nullable Throwable ex) {
 		SQLException sql = (ex instanceof BadSqlGrammarException) ? sqlException(ex) : null;
 		return sql != null && JdbcRefusal.of(sql) == null;
+	}
+
+	/**
+	 * Whether a failure is about a table that does not exist, or that the user may not
+	 * use. A refused connection or an exceeded limit says nothing about any table.
+	 */
+	public static boolean isMissingOrForbidden(SQLException failure) {
+		return SqlError.MISSING_OR_FORBIDDEN.is(failure) && JdbcRefusal.of(failure) == null;
 	}
 
 	/** The outermost one among the causes, marked if it has come from connecting. */

@@ -111,12 +111,6 @@ public final class JdbcLease {
 		return template.query(FIND, (row, number) -> new Row(row.getString(1), row.getLong(2)), this.name);
 	}
 
-	/** Reads the name of the instance that holds it, or {@code null} if it is free. */
-	public @Nullable String holder(JdbcTemplate template) {
-		List<Row> rows = find(template);
-		return rows.isEmpty() ? null : rows.get(0).holder();
-	}
-
 	/**
 	 * Renews leases with one statement.
 	 * @return whether all of them were held

@@ -12,7 +12,6 @@ public final class JdbcSchemaHints implements RuntimeHintsRegistrar {
 
 	@Override
 	public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
-		hints.resources().registerPattern("io/gobridge/mqtt/store/jdbc/schema-gobridge-*.sql");
 		hints.resources().registerPattern("io/gobridge/mqtt/store/jdbc/migration/*/*.sql");
 	}
 

@@ -14,7 +14,9 @@ import java.util.concurrent.locks.LockSupport;
 
 import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.transaction.Database;
+import io.gobridge.mqtt.transaction.SqlError;
 import io.gobridge.mqtt.transaction.StatementCancel;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +25,7 @@ import org.springframework.core.io.Resource;
 import org.springframework.util.StringUtils;
 
 /**
- * Applies the numbered migrations that a database lacks. Internal.
+ * Finds and applies the numbered migrations that a database lacks. Internal.
  * <p>
  * Migrations only add to the schema, and each can safely run twice. So the next start
  * completes an interrupted migration. If two instances migrate at once and a statement
@@ -35,13 +37,12 @@ public final class JdbcSchemaMigrator {
 
 	private static final int LATEST_VERSION = 7;
 
-	/**
-	 * The oldest schema version that the stores work with. That schema does not have the
-	 * table {@code GOBRIDGE_SCHEMA_VERSION} yet.
-	 */
-	private static final int REQUIRED_VERSION = 2;
+	private static final String VERSION = "SELECT MAX(VERSION) FROM GOBRIDGE_SCHEMA_VERSION";
 
-	private static final String PROBE_REQUIRED_VERSION = """
+	/**
+	 * Versions 1 and 2 have no table for their number, and are known by their columns.
+	 */
+	private static final String PROBE_VERSION_2 = """
 			SELECT LAST_SEEN_AT, EXPIRY_SECONDS, PROTOCOL_LEVEL, ORIGIN, DIRECTION
 			FROM GOBRIDGE_LEDGER, GOBRIDGE_LEDGER_FILTER, GOBRIDGE_LEDGER_FENCE, GOBRIDGE_DEAD_LETTER,
 			GOBRIDGE_OUTBOX, GOBRIDGE_OUTBOX_LEASE, GOBRIDGE_RETRY WHERE 1 = 0""";
@@ -53,11 +54,10 @@ public final class JdbcSchemaMigrator {
 	private static final Duration MAX_DELAY = Duration.ofMillis(200);
 
 	/**
-	 * The query timeout of migrations beyond {@link #REQUIRED_VERSION}, which are
-	 * optional. It is short, since a waiting ALTER TABLE blocks the running instances'
-	 * access to that table.
+	 * The query timeout of migrations. It is short, since a waiting ALTER TABLE blocks
+	 * the running instances' access to that table.
 	 */
-	private static final int OPTIONAL_MIGRATION_TIMEOUT_SECONDS = 3;
+	private static final int TIMEOUT_SECONDS = 3;
 
 	/**
 	 * Lets only one migration run in this JVM, on databases that alter a table by
@@ -84,25 +84,61 @@ public final class JdbcSchemaMigrator {
 	}
 
 	/**
-	 * Brings the tables up to date. If that fails but the stores can work with the tables
-	 * as they are, only a warning is logged.
+	 * Brings the tables up to date.
 	 * @param connection a connection that is not in a transaction
 	 * @return whether a migration was applied
-	 * @throws SQLException if the tables are not usable
+	 * @throws SQLException if a migration fails
 	 */
 	public boolean migrate(Connection connection) throws SQLException {
+		if (!Database.ofPlatform(this.platform).tables().alteredByCopy()) {
+			return withAutoCommit(connection, this::applyPending);
+		}
+		synchronized (COPYING) {
+			return withAutoCommit(connection, this::applyPending);
+		}
+	}
+
+	/**
+	 * Returns the path of the first migration that existing tables lack. There is none if
+	 * the database has no tables yet, or if the user may not read their version.
+	 * @param connection a connection that is not in a transaction
+	 */
+	public @Nullable String firstMissing(Connection connection) throws SQLException {
+		int version = withAutoCommit(connection, JdbcSchemaMigrator::existingVersion);
+		return (version < LATEST_VERSION) ? script(version + 1).getPath() : null;
+	}
+
+	private static int existingVersion(Statement statement) throws SQLException {
+		try {
+			return recordedVersion(statement);
+		}
+		catch (SQLException ex) {
+			if (!JdbcFailures.isMissingOrForbidden(ex)) {
+				throw ex;
+			}
+			return (SqlError.NO_SUCH_TABLE.is(ex) && hasTables(statement)) ? Math.max(1, installedVersion(statement))
+					: LATEST_VERSION;
+		}
+	}
+
+	private static boolean hasTables(Statement statement) {
+		try {
+			return statement.execute("SELECT 1 FROM GOBRIDGE_LEDGER WHERE 1 = 0");
+		}
+		catch (SQLException ex) {
+			return false;
+		}
+	}
+
+	private static <T> T withAutoCommit(Connection connection, JdbcStatements.Reader<Statement, T> work)
+			throws SQLException {
 		boolean autoCommit = connection.getAutoCommit();
 		// Commit each statement alone: holding the locks of several tables could deadlock
 		// with running instances.
 		connection.setAutoCommit(true);
 		StatementCancel cancel = StatementCancel.of(connection);
 		try (Statement statement = connection.createStatement()) {
-			if (!Database.ofPlatform(this.platform).tables().alteredByCopy()) {
-				return applyPending(statement);
-			}
-			synchronized (COPYING) {
-				return applyPending(statement);
-			}
+			return work.read(statement);
 		}
 		finally {
 			if (!connection.isClosed()) {
@@ -127,39 +163,33 @@ public final class JdbcSchemaMigrator {
 
 	private boolean applyPending(Statement statement) throws SQLException {
 		int installed = installedVersion(statement);
+		if (!Database.ofPlatform(this.platform).tables().keepQueryTimeout()) {
+			statement.setQueryTimeout(TIMEOUT_SECONDS);
+		}
 		for (int version = installed + 1; version <= LATEST_VERSION; version++) {
 			logger.info("Migrating the gobridge-mqtt tables to schema version {}", version);
-			boolean optional = version > REQUIRED_VERSION;
-			if (optional && !Database.ofPlatform(this.platform).tables().keepQueryTimeout()) {
-				statement.setQueryTimeout(OPTIONAL_MIGRATION_TIMEOUT_SECONDS);
-			}
-			try {
-				apply(statement, script(version), "migration " + version);
-			}
-			catch (SQLException ex) {
-				if (!optional) {
-					throw ex;
-				}
-				logger.warn("Continuing with schema version {} until the next start: {}. {}", version - 1,
-						ex.getMessage(), remedy());
-				return version - 1 > installed;
-			}
+			apply(statement, script(version), "migration " + version);
 		}
 		return installed < LATEST_VERSION;
 	}
 
+	/** Returns 0 if a table of version 2 is missing, so that it is created again. */
 	private static int installedVersion(Statement statement) {
 		int version = 0;
 		try {
-			statement.execute(PROBE_REQUIRED_VERSION);
-			version = REQUIRED_VERSION;
-			try (ResultSet result = statement.executeQuery("SELECT MAX(VERSION) FROM GOBRIDGE_SCHEMA_VERSION")) {
-				return result.next() ? Math.max(version, result.getInt(1)) : version;
-			}
+			statement.execute(PROBE_VERSION_2);
+			version = 2;
+			return recordedVersion(statement);
 		}
 		catch (SQLException ex) {
 			logger.debug("Assuming schema version {}: {}", version, ex.getMessage());
 			return version;
+		}
+	}
+
+	private static int recordedVersion(Statement statement) throws SQLException {
+		try (ResultSet result = statement.executeQuery(VERSION)) {
+			return Math.max(2, result.next() ? result.getInt(1) : 0);
 		}
 	}
 

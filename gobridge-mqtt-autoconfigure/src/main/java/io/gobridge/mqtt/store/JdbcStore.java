@@ -31,12 +31,6 @@ import org.springframework.transaction.TransactionException;
  */
 public final class JdbcStore {
 
-	/**
-	 * The location of the frozen scripts that create schema version 2, with the
-	 * placeholder that Spring Boot replaces with the name of the database.
-	 */
-	public static final String SCHEMA_LOCATION = "classpath:io/gobridge/mqtt/store/jdbc/schema-gobridge-@@platform@@.sql";
-
 	private static final int ATTEMPTS = 8;
 
 	private final JdbcTransactions transactions;

@@ -88,6 +88,9 @@ public enum SqlError {
 	/** A missing table. PostgreSQL uses the first state, and H2 also the last two. */
 	NO_SUCH_TABLE(state("42P01|42S0[234]")),
 
+	/** A missing column. PostgreSQL uses the first state. */
+	NO_SUCH_COLUMN(state("42703|42S22")),
+
 	/**
 	 * A missing table or privilege: the standard state class 42, and H2's state for a
 	 * missing privilege. 42P05 is excluded, since it is a duplicate prepared statement,

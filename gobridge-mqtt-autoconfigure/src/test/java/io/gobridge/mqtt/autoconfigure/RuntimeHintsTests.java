@@ -136,7 +136,7 @@ class RuntimeHintsTests {
 	@Test
 	void theTablesCanBeMade() {
 		new JdbcSchemaHints().registerHints(this.hints, getClass().getClassLoader());
-		String script = "io/gobridge/mqtt/store/jdbc/schema-gobridge-postgresql.sql";
+		String script = "io/gobridge/mqtt/store/jdbc/migration/postgresql/R__gobridge_007.sql";
 		assertThat(getClass().getClassLoader().getResource(script)).isNotNull();
 		assertThat(RuntimeHintsPredicates.resource().forResource(script)).accepts(this.hints);
 	}

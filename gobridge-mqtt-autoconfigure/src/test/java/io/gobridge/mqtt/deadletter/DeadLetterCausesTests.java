@@ -13,12 +13,10 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.actuate.FixedSessions;
-import io.gobridge.mqtt.deadletter.RedriveResult.Outcome;
 import io.gobridge.mqtt.session.SteppedClock;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.EmbeddedStore;
 import io.gobridge.mqtt.store.JdbcStore;
-import io.gobridge.mqtt.store.TestDatabase;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -96,21 +94,6 @@ class DeadLetterCausesTests {
 		new JdbcTemplate(database)
 			.update("UPDATE GOBRIDGE_DEAD_LETTER SET ERROR_CODE = 'LATER' WHERE ERROR_CODE = 'REJECTED'");
 		assertThat(letters().count(DeadLetterQuery.of(DeadLetterFilter.ALL.withCode(DeadLetterCode.UNKNOWN)))).isOne();
-	}
-
-	@ParameterizedTest
-	@EnumSource
-	void anOlderSchemaWorksAndRecordsRedrivesOnceItIsMigrated(DatabaseKind kind) {
-		DataSource database = kind.createAsOf("0fc4182");
-		checkGroups(open(database, "ours"));
-		String id = write(0, "a", DeadLetterCode.HANDLER_FAILED, new NullPointerException()).id();
-		assertThat(letters().redrive(id).join().outcome()).isEqualTo(Outcome.FAILED);
-		assertThat(letters().lastRedrives(List.of(id))).isEmpty();
-		assertThat(letters().find(id).orElseThrow().causes()).extracting(DeadLetterCause::exceptionClass)
-			.containsExactly(NPE);
-		TestDatabase.create(database, kind.platform());
-		letters().redrive(id).join();
-		assertThat(letters().lastRedrives(List.of(id))).containsOnlyKeys(id);
 	}
 
 	@Test

@@ -58,18 +58,6 @@ class JdbcRetentionTests {
 		}
 	}
 
-	@ParameterizedTest
-	@EnumSource
-	void worksWithoutMigration(DatabaseKind kind) {
-		DeadLetterStore store = open(kind.createAsOf("0fc4182"), "ours");
-		DeadLetterRetention retention = retention(store);
-		write(store, "plant");
-		this.clock.advance(DAY.multipliedBy(2));
-		String young = write(store, "plant");
-		retention.sweep(() -> false);
-		assertThat(store.list(null, 10)).extracting(DeadLetterMetadata::id).containsExactly(young);
-	}
-
 	private DeadLetterRetention retention(DeadLetterStore store) {
 		DeadLetterRetention retention = new DeadLetterRetention(List.of(store), null, this.clock);
 		retention.add(new Rule("plant", DAY, () -> true, Losses.unobserved()));

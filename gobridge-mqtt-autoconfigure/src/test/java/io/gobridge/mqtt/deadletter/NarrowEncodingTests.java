@@ -166,7 +166,8 @@ class NarrowEncodingTests {
 	}
 
 	/**
-	 * Characters that the column can hold are stored unescaped, as in earlier releases.
+	 * Characters that the column can hold are stored unescaped, so that existing rows
+	 * match.
 	 */
 	@Test
 	void onlyWhatTheColumnLacksIsEscaped() {

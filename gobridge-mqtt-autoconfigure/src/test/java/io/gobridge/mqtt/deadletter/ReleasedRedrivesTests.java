@@ -14,6 +14,7 @@ import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.EmbeddedStore;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.ReleasedData;
+import io.gobridge.mqtt.store.TestDatabase;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -82,6 +83,7 @@ class ReleasedRedrivesTests {
 				new ClassPathResource(migration + "005.sql"),
 				new ClassPathResource("released-data/schema-5/redrives.sql"))
 			.execute(database);
+		TestDatabase.create(database, kind.platform());
 		DeadLetterStore store = new JdbcDeadLetterStore(new JdbcStore(database, Runnable::run), () -> 0, "billing",
 				true);
 		List<String> ids = store.list(null, 100).stream().map(DeadLetterMetadata::id).toList();

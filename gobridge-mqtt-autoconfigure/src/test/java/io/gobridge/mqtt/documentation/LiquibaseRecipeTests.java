@@ -19,6 +19,7 @@ import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.MariaDb;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -61,13 +62,57 @@ class LiquibaseRecipeTests {
 		runTwice(DatabaseKind.POSTGRESQL.createAsOf("0fc4182"), "postgresql", preset);
 	}
 
-	private void runTwice(DataSource database, String platform, String preset) throws IOException {
+	/** Follows the page "Upgrading" for a script that is not in the jar. */
+	@ParameterizedTest
+	@ValueSource(strings = { "{include: {file: schema.sql}}",
+			"{changeSet: {id: mqtt, author: app, changes: [{sqlFile: {path: schema.sql}}]}}" })
+	void replacesAScriptThatTheChangelogHasRun(String entry) throws IOException {
+		DataSource database = DatabaseKind.POSTGRESQL.createEmpty();
+		runScript(database, entry);
+		runTwice(database, "postgresql", "none");
+	}
+
+	@Test
+	void keepsTheOtherChangesOfAChangesetThatHasRunAScript() throws IOException {
+		DataSource database = DatabaseKind.POSTGRESQL.createEmpty();
+		String own = "{sql: {sql: 'CREATE TABLE OWN (ID INT)'}}";
+		runScript(database,
+				"{changeSet: {id: all, author: app, changes: [{sqlFile: {path: schema.sql}}, " + own + "]}}");
+		runChangelog(database, Recipe.block("databases.md", "yaml", "databaseChangeLog")
+				+ "\n  - {changeSet: {id: all, author: app, validCheckSum: any, changes: [" + own + "]}}");
+		assertThat(new JdbcTemplate(database).queryForList("SELECT * FROM OWN, GOBRIDGE_SESSION_BROKER")).isEmpty();
+	}
+
+	private void runScript(DataSource database, String entry) throws IOException {
+		Path script = Files.write(this.folder.resolve("schema.sql"),
+				DatabaseKind.POSTGRESQL.released("0fc4182/schema").getContentAsByteArray());
+		runChangelog(database, "databaseChangeLog: [" + entry + "]");
+		Files.delete(script);
+	}
+
+	private void runChangelog(DataSource database, String changelog) throws IOException {
+		try (URLClassLoader resources = resources(changelog)) {
+			new ApplicationContextRunner().withSystemProperties("liquibase.analytics.enabled=false")
+				.withPropertyValues("spring.liquibase.analytics-enabled=false")
+				.withConfiguration(AutoConfigurations.of(LiquibaseAutoConfiguration.class))
+				.withBean(DataSource.class, () -> database)
+				.withClassLoader(resources)
+				.run((context) -> assertThat(context).hasNotFailed());
+		}
+	}
+
+	private URLClassLoader resources(String changelog) throws IOException {
 		Files.writeString(
 				Files.createDirectories(this.folder.resolve("db/changelog")).resolve("db.changelog-master.yaml"),
-				Recipe.block("databases.md", "yaml", "databaseChangeLog").replace("postgresql", platform));
+				changelog);
+		return new URLClassLoader(new URL[] { this.folder.toUri().toURL() });
+	}
+
+	private void runTwice(DataSource database, String platform, String preset) throws IOException {
+		String changelog = Recipe.block("databases.md", "yaml", "databaseChangeLog").replace("postgresql", platform);
 		JdbcTemplate jdbc = new JdbcTemplate(database);
 		Readings readings = new Readings();
-		try (URLClassLoader resources = new URLClassLoader(new URL[] { this.folder.toUri().toURL() });
+		try (URLClassLoader resources = resources(changelog);
 				MosquittoBroker broker = MosquittoBroker.run();
 				TestClient peer = TestClient.connect(broker.port())) {
 			for (int start = 1; start <= 2; start++) {

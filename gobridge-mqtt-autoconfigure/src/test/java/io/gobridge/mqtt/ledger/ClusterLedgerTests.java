@@ -181,7 +181,7 @@ class ClusterLedgerTests {
 	 * 3, so the value 4 keeps it from mistaking a forward for a filter.
 	 */
 	@Test
-	void forwardIsStoredWithAnOriginThatEarlierReleasesRefuse() {
+	void forwardIsStoredWithAnOriginOfItsOwn() {
 		DataSource dataSource = TestDatabase.h2();
 		this.ledger = jdbc(dataSource);
 		Supplier<List<Integer>> origins = () -> new JdbcTemplate(dataSource).queryForList(

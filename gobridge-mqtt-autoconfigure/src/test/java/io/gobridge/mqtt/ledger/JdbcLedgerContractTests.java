@@ -136,32 +136,16 @@ abstract class JdbcLedgerContractTests extends SubscriptionLedgerContractTests {
 	}
 
 	@Test
-	void tablesOfAnEarlierVersionAreNamedAndUpgradedByTheScript() {
+	void aMissingColumnIsNamedWithTheMigrationsThatAddIt() {
 		remember(SESSION, entry("a", 1));
-		TestDatabase.downgrade(dataSource());
-		assertThatExceptionOfType(CompletionException.class).isThrownBy(() -> ledger().read(SESSION).join())
-			.withCauseInstanceOf(StoreException.class)
-			.withMessageContaining("upgrade-gobridge-");
-		TestDatabase.upgrade(dataSource(), platform());
-		assertThat(entries(SESSION)).containsExactly(entry("a", 1));
-		remember(SESSION, new LedgerEntry(TopicFilter.of("a"), 1, FilterOrigin.REGISTERED));
-		assertThat(entries(SESSION)).extracting(LedgerEntry::origin).containsExactly(FilterOrigin.REGISTERED);
-	}
-
-	@Test
-	void tablesWithoutAProtocolServeMqtt5AndNameTheScriptForOthers() {
-		JdbcTemplate template = new JdbcTemplate(dataSource());
-		template.execute("ALTER TABLE GOBRIDGE_LEDGER DROP COLUMN PROTOCOL_LEVEL");
+		new JdbcTemplate(dataSource()).execute("ALTER TABLE GOBRIDGE_LEDGER DROP COLUMN PROTOCOL_LEVEL");
 		try {
-			remember(SESSION, entry("a", 1));
-			assertThat(ledger().read(SESSION).join().orElseThrow().protocolLevel()).isEqualTo(LedgerHistory.MQTT_5);
-			assertThatExceptionOfType(CompletionException.class)
-				.isThrownBy(() -> ledger().speaks(SESSION, LedgerHistory.MQTT_3_1_1).join())
+			assertThatExceptionOfType(CompletionException.class).isThrownBy(() -> ledger().read(SESSION).join())
 				.withCauseInstanceOf(StoreException.class)
-				.withMessageContaining("upgrade-gobridge-");
+				.withMessageContaining("store/jdbc/migration");
 		}
 		finally {
-			template.execute("ALTER TABLE GOBRIDGE_LEDGER ADD COLUMN PROTOCOL_LEVEL SMALLINT");
+			TestDatabase.create(dataSource(), platform());
 		}
 		assertThat(entries(SESSION)).containsExactly(entry("a", 1));
 	}

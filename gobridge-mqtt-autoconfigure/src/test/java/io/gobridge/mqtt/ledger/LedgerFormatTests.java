@@ -48,7 +48,7 @@ class LedgerFormatTests {
 	}
 
 	@Test
-	void forwardHasAnOriginThatEarlierReleasesRefuse(@TempDir Path directory) {
+	void forwardHasAnOriginOfItsOwn(@TempDir Path directory) {
 		try (EmbeddedStore store = new EmbeddedStore(directory)) {
 			SubscriptionLedger ledger = new EmbeddedSubscriptionLedger(store);
 			LedgerEntry forward = LedgerEntry.of(TopicFilter.of("$gobridge/moved/1/" + "0".repeat(64)));

@@ -175,15 +175,12 @@ abstract class JdbcOutboxContractTests extends OutboxContractTests {
 	}
 
 	@Test
-	void aRowThatIsGoneCountsAsSentOnlyWhileAnEarlierReleaseSends() {
-		JdbcTemplate sql = new JdbcTemplate(dataSource());
-		List<String> gone = List.of("gone");
-		assertThat(new JdbcLease("app/default", this.clock::nanoTime).hold(sql)).isTrue();
-		assertThat(outbox().outcomes(gone).join()).containsEntry("gone", "");
-		sql.update("UPDATE GOBRIDGE_OUTBOX_LEASE SET HOLDER = NULL");
-		assertThat(reopen().hold().join()).isTrue();
-		assertThat(outbox().outcomes(gone).join()).as("sent before the handover").containsEntry("gone", "");
-		assertThat(StoredFailure.decode("t", outbox().outcomes(gone).join().get("gone")).getKind())
+	void aRowThatIsGoneIsUncertainAndTheSenderSaysThatItLeavesReceipts() {
+		assertThat(outbox().hold().join()).isTrue();
+		assertThat(
+				new JdbcTemplate(dataSource()).queryForObject("SELECT HOLDER FROM GOBRIDGE_OUTBOX_LEASE", String.class))
+			.endsWith(" receipts-1");
+		assertThat(StoredFailure.decode("t", outbox().outcomes(List.of("gone")).join().get("gone")).getKind())
 			.isEqualTo(MqttPublishException.Kind.UNCERTAIN);
 	}
 

@@ -19,7 +19,6 @@ import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.OutboundPublish;
 import io.gobridge.mqtt.store.BrokerName;
-import io.gobridge.mqtt.store.BrokerSchema;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.StoreRule;
@@ -126,7 +125,7 @@ class OutboxBrokerTests {
 			store.home().ask().join();
 		}
 		JdbcOutbox outbox = new JdbcOutbox(store, "commands", 9, "", SessionClock.SYSTEM);
-		outbox.sendsTo(new OutboxBroker(new BrokerSchema(), "commands",
+		outbox.sendsTo(new OutboxBroker("commands",
 				new StoreRule("default", "", false, new BrokerName(OWN, null), StoreRule.Declaration.NONE, true)));
 		TransactionTemplate transaction = new TransactionTemplate(new JdbcTransactionManager(this.source));
 		Phaser all = new Phaser(CONNECTIONS);

@@ -64,8 +64,8 @@ class ReleasedPausesTests {
 	@Tag("promise")
 	@ParameterizedTest
 	@EnumSource
-	void pausesWorkInADatabaseThatWasNeverMigrated(DatabaseKind kind) {
-		DataSource database = kind.createAsOf("0fc4182");
+	void storedPausesAreReadFromADatabase(DatabaseKind kind) {
+		DataSource database = kind.create();
 		new ResourceDatabasePopulator(new ClassPathResource("released-data/pause-1/ledger.sql")).execute(database);
 		JdbcSubscriptionLedger ledger = new JdbcSubscriptionLedger(new JdbcStore(database, Runnable::run));
 		PauseStore store = LedgerPauseStore.of(ledger, "billing");

@@ -49,13 +49,15 @@ class ConnectionFailureTests {
 	}
 
 	@Test
-	void aStandbyShowsItsCustomerAnyAnswerOfALeaderOfAnEarlierRelease() {
+	void aStandbyShowsAnInternalErrorOfItsLeaderOnlyToOperators() {
 		CustomerView standby = new CustomerView();
 		standby.enable();
-		assertThat(standby.fromLeader("The broker refused")).isEqualTo("The broker refused");
+		String error = standby.fromLeader(String.valueOf(new CustomerView().forStandby("The database has failed")));
+		assertThat(error).isEqualTo("The database has failed");
 		SessionSnapshot full = new SessionSnapshot("s", SessionState.STANDBY, SessionMode.PERSISTENT, "client",
-				"broker", Instant.EPOCH, 0, null, null, 0, 0, 0, "The broker refused", List.of(), null, List.of());
-		assertThat(standby.of(full, List.of()).lastError()).isEqualTo("The broker refused");
+				"broker", Instant.EPOCH, 0, null, null, 0, 0, 0, error, List.of(), null, List.of());
+		assertThat(standby.of(full, List.of()).lastError()).isEqualTo(CustomerView.WITHHELD);
+		assertThat(standby.fromLeader(CustomerView.WITHHELD)).as("a sentence alone").isEqualTo(CustomerView.WITHHELD);
 	}
 
 }

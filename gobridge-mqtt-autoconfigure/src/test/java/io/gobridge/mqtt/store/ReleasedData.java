@@ -88,10 +88,10 @@ public final class ReleasedData implements AutoCloseable {
 	}
 
 	public static Stream<ReleasedData> secondInDatabases() {
-		return Stream.concat(Stream.concat(databases("0fc4182", false), databases("0fc4182", true)),
-				Stream
-					.of("21927824", "c798cb40", "c43941ba", "2658347e", "5448114b", "1113f8de", "36cca5e2", "cf3a79a6")
-					.flatMap((release) -> databases(release, true)));
+		return Stream
+			.of("0fc4182", "21927824", "c798cb40", "c43941ba", "2658347e", "5448114b", "1113f8de", "36cca5e2",
+					"cf3a79a6")
+			.flatMap((release) -> databases(release, true));
 	}
 
 	/** Returns the data of the third and all later releases, in every kind of store. */

@@ -9,7 +9,6 @@ import org.h2.jdbcx.JdbcDataSource;
 
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.init.DatabasePopulatorUtils;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
 /**
@@ -43,45 +42,6 @@ public final class TestDatabase {
 					"jdbc/migration/%s/R__gobridge_%03d.sql".formatted(platform, version), JdbcStore.class))
 			.takeWhile(ClassPathResource::exists)
 			.forEach((script) -> new ResourceDatabasePopulator(script).execute(dataSource));
-	}
-
-	/**
-	 * Runs the released schema script, twice as an application that is started again
-	 * does.
-	 * @param dataSource the database
-	 * @param platform the name of the database as Spring Boot knows it
-	 */
-	public static void runSchemaScript(DataSource dataSource, String platform) {
-		String location = JdbcStore.SCHEMA_LOCATION.substring("classpath:".length()).replace("@@platform@@", platform);
-		ResourceDatabasePopulator script = new ResourceDatabasePopulator(new ClassPathResource(location));
-		DatabasePopulatorUtils.execute(script, dataSource);
-		DatabasePopulatorUtils.execute(script, dataSource);
-	}
-
-	/**
-	 * Makes the tables those of the first version.
-	 * @param dataSource the database
-	 */
-	public static void downgrade(DataSource dataSource) {
-		JdbcTemplate template = new JdbcTemplate(dataSource);
-		template.execute("ALTER TABLE GOBRIDGE_LEDGER DROP COLUMN PROTOCOL_LEVEL");
-		template.execute("ALTER TABLE GOBRIDGE_LEDGER DROP COLUMN LAST_SEEN_AT");
-		template.execute("ALTER TABLE GOBRIDGE_LEDGER DROP COLUMN EXPIRY_SECONDS");
-		template.execute("ALTER TABLE GOBRIDGE_LEDGER_FILTER DROP COLUMN ORIGIN");
-		template.execute("ALTER TABLE GOBRIDGE_DEAD_LETTER DROP COLUMN DIRECTION");
-		template.execute("DROP TABLE GOBRIDGE_LEDGER_FENCE");
-	}
-
-	/**
-	 * Runs the script that upgrades the tables of the first version.
-	 * @param dataSource the database
-	 * @param platform the name of the database as Spring Boot knows it
-	 */
-	public static void upgrade(DataSource dataSource, String platform) {
-		DatabasePopulatorUtils.execute(
-				new ResourceDatabasePopulator(
-						new ClassPathResource("io/gobridge/mqtt/store/jdbc/upgrade-gobridge-" + platform + ".sql")),
-				dataSource);
 	}
 
 	/**

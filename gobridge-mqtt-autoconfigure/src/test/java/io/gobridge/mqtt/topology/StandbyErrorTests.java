@@ -18,6 +18,7 @@ import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.SessionSnapshot;
 import io.gobridge.mqtt.session.SessionState;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -112,7 +113,7 @@ class StandbyErrorTests extends SiteFixture {
 	}
 
 	@Test
-	void aLeaderAnswersTheStoredRequestOfFormat2WithoutNamingItsDatabase() throws IOException {
+	void aLeaderAnswersTheStoredRequestOfFormat2WithTheCustomersSentenceFirst() throws IOException {
 		site("north", this.broker.url());
 		RunningTopology leader = subscribed(start(with("replicated")), "north");
 		JdbcTemplate sql = new JdbcTemplate(leader.bean(DataSource.class));
@@ -127,7 +128,8 @@ class StandbyErrorTests extends SiteFixture {
 				fixture("request.json"));
 		await().untilAsserted(() -> assertThat(
 				sql.queryForList("SELECT CONTENT FROM GOBRIDGE_OPERATOR_REQUEST WHERE STEP = 3", byte[].class))
-			.containsExactly(fixture("answer.bin")));
+			.singleElement(InstanceOfAssertFactories.BYTE_ARRAY)
+			.startsWith(fixture("answer.bin")));
 	}
 
 	private static byte[] fixture(String name) throws IOException {

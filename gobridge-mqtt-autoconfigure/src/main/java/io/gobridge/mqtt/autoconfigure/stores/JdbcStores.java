@@ -28,7 +28,6 @@ import io.gobridge.mqtt.retire.Claim;
 import io.gobridge.mqtt.retire.JdbcClaim;
 import io.gobridge.mqtt.runtime.ClassNames;
 import io.gobridge.mqtt.runtime.SessionClock;
-import io.gobridge.mqtt.store.BrokerSchema;
 import io.gobridge.mqtt.store.JdbcLease;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.StoreRule;
@@ -56,9 +55,6 @@ public final class JdbcStores implements DatabaseStores, AutoCloseable {
 
 	/** The application's database, for outboxes. */
 	private final @Nullable JdbcStore applicationStore;
-
-	/** Of that database, if it is another. */
-	private final BrokerSchema applicationSchema = new BrokerSchema();
 
 	private final DataSource dataSource;
 
@@ -189,9 +185,7 @@ public final class JdbcStores implements DatabaseStores, AutoCloseable {
 		JdbcOutbox outbox = new JdbcOutbox(this.applicationStore, this.outboxWatch, this.outboxTable, choice.name(),
 				choice.maxRecords(), keys, this.clock);
 		if (rule != null) {
-			BrokerSchema schema = (this.applicationStore == this.store) ? replica(keys).leases().brokerSchema()
-					: this.applicationSchema;
-			outbox.sendsTo(new OutboxBroker(schema, choice.name(), rule));
+			outbox.sendsTo(new OutboxBroker(choice.name(), rule));
 		}
 		return outbox;
 	}

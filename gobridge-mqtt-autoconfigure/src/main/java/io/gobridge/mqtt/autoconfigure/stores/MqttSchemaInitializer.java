@@ -2,15 +2,14 @@ package io.gobridge.mqtt.autoconfigure.stores;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.store.JdbcSchemaMigrator;
-import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.transaction.Database;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,14 +17,14 @@ import org.springframework.boot.jdbc.DatabaseDriver;
 import org.springframework.boot.jdbc.init.DataSourceScriptDatabaseInitializer;
 import org.springframework.boot.sql.init.DatabaseInitializationMode;
 import org.springframework.boot.sql.init.DatabaseInitializationSettings;
-import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.jdbc.CannotGetJdbcConnectionException;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 
 /**
- * Creates or upgrades the tables when the context starts. The start does not fail if the
- * database is unavailable, just as with a broker: then the tables are created before the
- * first operation that reaches it.
+ * Brings the tables up to date when the context starts. If it may not change them, it
+ * checks their version instead, which Spring Boot orders after Flyway and Liquibase. The
+ * start does not fail if the database is unavailable, just as with a broker: then this
+ * happens before the first operation that reaches it.
  */
 public final class MqttSchemaInitializer extends DataSourceScriptDatabaseInitializer implements Runnable {
 
@@ -35,20 +34,20 @@ public final class MqttSchemaInitializer extends DataSourceScriptDatabaseInitial
 
 	private static final int VALIDATION_TIMEOUT_SECONDS = 5;
 
-	private final DatabaseInitializationSettings settings;
+	private final @Nullable DatabaseInitializationMode mode;
 
 	private final ReentrantLock lock = new ReentrantLock();
 
 	private volatile boolean done;
 
-	public MqttSchemaInitializer(DataSource dataSource, DatabaseInitializationMode mode) {
-		this(dataSource, new DatabaseInitializationSettings());
-		this.settings.setMode(mode);
-	}
-
-	private MqttSchemaInitializer(DataSource dataSource, DatabaseInitializationSettings settings) {
-		super(dataSource, settings);
-		this.settings = settings;
+	/**
+	 * Creates an initializer.
+	 * @param mode {@code null} if no session uses the database
+	 */
+	public MqttSchemaInitializer(DataSource dataSource, @Nullable DatabaseInitializationMode mode) {
+		super(dataSource, new DatabaseInitializationSettings());
+		this.mode = mode;
+		this.done = mode == null;
 	}
 
 	@Override
@@ -58,16 +57,13 @@ public final class MqttSchemaInitializer extends DataSourceScriptDatabaseInitial
 			if (this.done) {
 				return false;
 			}
-			if (!isWanted()) {
-				this.done = true;
-				return false;
-			}
-			boolean initialized = migrate();
+			boolean initialized = migrateOrCheck();
 			this.done = true;
 			return initialized;
 		}
 		catch (SQLException | CannotGetJdbcConnectionException ex) {
-			logger.warn("The database cannot be reached: {}. The tables of gobridge-mqtt will be created once it can",
+			logger.warn(
+					"The database cannot be reached: {}. The tables of gobridge-mqtt will be created or checked once it can",
 					ex.getMessage());
 			return false;
 		}
@@ -77,35 +73,44 @@ public final class MqttSchemaInitializer extends DataSourceScriptDatabaseInitial
 	}
 
 	/**
-	 * Creates or upgrades the tables.
+	 * Returns whether a migration was applied.
 	 * @throws SQLException if the database cannot be reached
 	 */
-	private boolean migrate() throws SQLException {
-		String product;
-		String platform;
+	private boolean migrateOrCheck() throws SQLException {
+		boolean migrates = this.mode == DatabaseInitializationMode.ALWAYS
+				|| (this.mode == DatabaseInitializationMode.EMBEDDED && isEmbeddedDatabase());
 		Connection connection = DataSourceUtils.getConnection(getDataSource());
 		try {
-			product = Database.of(connection).name();
-			platform = DatabaseDriver.fromProductName(product).getId();
-			JdbcSchemaMigrator migrator = new JdbcSchemaMigrator(platform);
-			if (migrator.isSupported()) {
-				try (Connection beside = MigrationConnection.beside(getDataSource(), connection)) {
-					return migrate(migrator, (beside != null) ? beside : connection);
-				}
+			String product = Database.of(connection).name();
+			JdbcSchemaMigrator migrator = new JdbcSchemaMigrator(DatabaseDriver.fromProductName(product).getId());
+			if (!migrates) {
+				check(migrator.firstMissing(connection));
+				return false;
+			}
+			if (!migrator.isSupported()) {
+				throw new MqttConfigurationException(KEY,
+						"asks for tables in the database '" + product + "', which is not supported",
+						"Use " + Database.names("or") + ", or use the embedded store instead of 'jdbc'.");
+			}
+			try (Connection beside = MigrationConnection.beside(getDataSource(), connection)) {
+				return migrate(migrator, (beside != null) ? beside : connection);
 			}
 		}
 		finally {
 			DataSourceUtils.releaseConnection(connection, getDataSource());
 		}
-		// An application may supply the script for another database.
-		String script = JdbcStore.SCHEMA_LOCATION.replace("@@platform@@", platform);
-		if (!new DefaultResourceLoader().getResource(script).exists()) {
+	}
+
+	private void check(@Nullable String missing) {
+		if (missing != null) {
+			// After the start, saying so once is enough. A statement that needs the
+			// migration fails as in an outage, so its message waits.
+			this.done = true;
 			throw new MqttConfigurationException(KEY,
-					"asks for tables in the database '" + product + "', which is not supported",
-					"Use " + Database.names("or") + ", or use the embedded store instead of 'jdbc'.");
+					"leaves the tables as they are, but they lack the migration " + missing,
+					"Set it to 'always', or run that script and those after it, in order. "
+							+ "They are in the jar gobridge-mqtt-autoconfigure.");
 		}
-		this.settings.setSchemaLocations(List.of(script));
-		return super.initializeDatabase();
 	}
 
 	private static boolean migrate(JdbcSchemaMigrator migrator, Connection connection) throws SQLException {
@@ -121,14 +126,6 @@ public final class MqttSchemaInitializer extends DataSourceScriptDatabaseInitial
 			failure.initCause(ex);
 			throw failure;
 		}
-	}
-
-	private boolean isWanted() {
-		return switch (this.settings.getMode()) {
-			case ALWAYS -> true;
-			case EMBEDDED -> isEmbeddedDatabase();
-			case NEVER -> false;
-		};
 	}
 
 	/**

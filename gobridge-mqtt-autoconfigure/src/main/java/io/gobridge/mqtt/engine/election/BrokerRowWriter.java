@@ -46,7 +46,7 @@ final class BrokerRowWriter {
 	 */
 	void store(BrokerRow row, long leaseNumber) {
 		List<Object> wanted = List.of(leaseNumber, row);
-		if (!this.table.isMissing() && !wanted.equals(this.stored) && this.writing.compareAndSet(false, true)) {
+		if (!wanted.equals(this.stored) && this.writing.compareAndSet(false, true)) {
 			this.writer.execute(() -> write(row, wanted));
 		}
 	}

@@ -98,7 +98,7 @@ record ElectionDecision(DialMode dialMode, boolean mayLead, boolean mustYield, b
 
 	private static DialMode besideLeader(LeaseSnapshot lease) {
 		if (lease.leadersRow() == null) {
-			return (lease.tableMissing() || lease.hasLasted(HEAD_START)) ? DialMode.BESIDE_PROBE : DialMode.WAIT;
+			return lease.hasLasted(HEAD_START) ? DialMode.BESIDE_PROBE : DialMode.WAIT;
 		}
 		if (lease.leaderForbidsProbes()) {
 			return DialMode.WAIT;
@@ -123,7 +123,7 @@ record ElectionDecision(DialMode dialMode, boolean mayLead, boolean mustYield, b
 			return DialMode.WAIT;
 		}
 		if (first == null) {
-			return lease.tableMissing() ? DialMode.PROBE_ONLY : DialMode.CLAIM_FIRST_PROBE;
+			return DialMode.CLAIM_FIRST_PROBE;
 		}
 		boolean anotherProbes = !first.holder().equals(lease.replicaName()) && first.broker().equals(lease.broker())
 				&& !first.reached() && first.connection() != Connection.DISCONNECTED;

@@ -102,7 +102,7 @@ public final class LeaderTracker {
 		BrokerRow row = read(leader);
 		Duration age = Duration.ofNanos(this.coordinator.nanoTime() - this.leaderSince);
 		LeaseSnapshot lease = new LeaseSnapshot(this.replicaName, this.broker, leader, age, this.sawLeader, row,
-				this.table.isMissing(), eligible);
+				eligible);
 		if (lease.leaderIs(Connection.CONNECTED)) {
 			this.trials.reset();
 		}
@@ -136,7 +136,7 @@ public final class LeaderTracker {
 		if (!this.outdated && (leader == null || !(awaiting || followed) || now - this.nextRead < 0)) {
 			return facts.lease().brokerRow();
 		}
-		BrokerRow row = this.table.isMissing() ? null : this.table.read();
+		BrokerRow row = this.table.read();
 		this.outdated = false;
 		boolean unlikely = row == null || !row.holder().equals(leader) || withoutSecond(facts, row);
 		this.nextRead = now + (unlikely ? this.whileUnlikely : this.whileAwaited).next().toNanos();

@@ -20,20 +20,18 @@ import org.jspecify.annotations.Nullable;
  * @param leaderAge for how long the lease has had this leader, or has had no leader
  * @param sawLeader whether this process has ever seen a leader, or has led itself
  * @param brokerRow the latest broker row, which a former leader may have written
- * @param tableMissing whether the table of broker rows is missing, or the database user
- * may not use it
  * @param eligible whether this replica meets all conditions for leading that do not
  * concern the broker
  */
 record LeaseSnapshot(String replicaName, BrokerName broker, @Nullable String leader, Duration leaderAge,
-		boolean sawLeader, @Nullable BrokerRow brokerRow, boolean tableMissing, boolean eligible) {
+		boolean sawLeader, @Nullable BrokerRow brokerRow, boolean eligible) {
 
 	/**
 	 * The placeholder before the first read of the lease, and for an instance that is not
 	 * a replica.
 	 */
 	static final LeaseSnapshot NONE = new LeaseSnapshot("", new BrokerName("", null), null, Duration.ZERO, false, null,
-			false, false);
+			false);
 
 	/** The broker row if the current leader has written it, otherwise {@code null}. */
 	@Nullable BrokerRow leadersRow() {

@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.engine.inventory;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -119,13 +118,10 @@ class DatabaseErasure {
 	 * session has stored under {@code <session>/<client identifier>}.
 	 */
 	private void deleteDeadLetters(String session) {
-		boolean owned = this.database.hasApplicationColumn();
 		String rows = "GOBRIDGE_DEAD_LETTER WHERE (SESSION_NAME = ? OR POSITION(? IN SESSION_NAME) = 1) AND "
-				+ (owned ? "APPLICATION_NAME = ? AND " : "");
-		List<Object> owner = new ArrayList<>(List.of(session, session + "/"));
-		if (owned) {
-			owner.add(JdbcText.of("GOBRIDGE_DEAD_LETTER", "APPLICATION_NAME", this.identity.application()));
-		}
+				+ "APPLICATION_NAME = ? AND ";
+		List<Object> owner = List.of(session, session + "/",
+				JdbcText.of("GOBRIDGE_DEAD_LETTER", "APPLICATION_NAME", this.identity.application()));
 		JdbcSlice.all(this.database.store(), "").forEach((slice) -> {
 			renew();
 			deleteInParts(this.database, "ID", MESSAGES, rows + slice.condition(),

@@ -36,12 +36,12 @@ import io.gobridge.mqtt.outbox.Outbox;
 import io.gobridge.mqtt.replica.lease.ArrivalTable;
 import io.gobridge.mqtt.replica.volume.InboxCatalog;
 import io.gobridge.mqtt.runtime.SessionClock;
-import io.gobridge.mqtt.store.BrokerSchema;
 import io.gobridge.mqtt.store.JdbcFailures;
 import io.gobridge.mqtt.store.JdbcStatements;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.JdbcText;
 import io.gobridge.mqtt.store.StoreException;
+import io.gobridge.mqtt.transaction.SqlError;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -109,10 +109,9 @@ public final class JdbcRecordStore implements RecordStore {
 	}
 
 	private Collection<RecordGroup> countDeadLetters() {
-		String columns = hasApplicationColumn() ? "SESSION_NAME, APPLICATION_NAME" : "SESSION_NAME";
 		Map<RecordGroup, RecordGroup> sums = new LinkedHashMap<>();
 		JdbcSlice.all(this.store, "")
-			.flatMap((slice) -> count(RecordGroup.Type.DEAD_LETTERS, columns,
+			.flatMap((slice) -> count(RecordGroup.Type.DEAD_LETTERS, "SESSION_NAME, APPLICATION_NAME",
 					"GOBRIDGE_DEAD_LETTER WHERE " + slice.condition(), slice.arguments())
 				.stream())
 			.forEach((part) -> sums.merge(withCount(part, 0), part,
@@ -133,10 +132,6 @@ public final class JdbcRecordStore implements RecordStore {
 										? JdbcText.readOptional(row, "APPLICATION_NAME") : null,
 								row.getLong(1)),
 				arguments));
-	}
-
-	boolean hasApplicationColumn() {
-		return this.store.<Boolean>call(JdbcDeadLetterStore::hasApplicationColumn);
 	}
 
 	@Override
@@ -216,8 +211,10 @@ public final class JdbcRecordStore implements RecordStore {
 		}
 		catch (StoreException | CompletionException ex) {
 			// Treat a rejected statement as a missing table: the listed table may be in a
-			// schema that this connection does not use.
-			if (!JdbcFailures.isBadStatement(WriteFailure.of(ex).cause().getCause())) {
+			// schema that this connection does not use. But a table that lacks a column
+			// only needs a migration, and may have records.
+			if (!JdbcFailures.isBadStatement(WriteFailure.of(ex).cause().getCause())
+					|| SqlError.NO_SUCH_COLUMN.is(JdbcFailures.sqlException(ex))) {
 				throw ex;
 			}
 		}
@@ -272,7 +269,7 @@ public final class JdbcRecordStore implements RecordStore {
 		catch (SQLException ex) {
 			// The table that the metadata lists may be in a schema that this connection
 			// does not use.
-			if (BrokerSchema.isMissingOrForbidden(ex)) {
+			if (JdbcFailures.isMissingOrForbidden(ex)) {
 				return List.of();
 			}
 			throw unavailable(ex);
@@ -357,11 +354,8 @@ public final class JdbcRecordStore implements RecordStore {
 		JdbcText from = JdbcText.of(table, "SESSION_NAME", group.key());
 		JdbcText to = JdbcText.of(table, "SESSION_NAME", session);
 		JdbcText owner = JdbcText.of(table, "APPLICATION_NAME", application);
-		String update = "UPDATE GOBRIDGE_DEAD_LETTER SET SESSION_NAME = ?";
-		if (!JdbcDeadLetterStore.hasApplicationColumn(template)) {
-			return template.update(update + " WHERE SESSION_NAME = ?", to, from);
-		}
-		update += ", APPLICATION_NAME = ? WHERE SESSION_NAME = ? AND APPLICATION_NAME ";
+		String update = "UPDATE GOBRIDGE_DEAD_LETTER SET SESSION_NAME = ?, APPLICATION_NAME = ? "
+				+ "WHERE SESSION_NAME = ? AND APPLICATION_NAME ";
 		return (group.application() != null)
 				? template.update(update + "= ?", to, owner, from,
 						JdbcText.of(table, "APPLICATION_NAME", group.application()))

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * The addresses are stored in the table of the histories' owners, in place of a client
  * identifier, under the reserved application name {@link #FORMAT}. This way they need no
- * schema migration, and earlier releases ignore them.
+ * schema migration.
  */
 final class RecordedAddresses {
 

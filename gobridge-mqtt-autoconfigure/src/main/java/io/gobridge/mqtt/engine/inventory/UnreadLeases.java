@@ -60,8 +60,9 @@ final class UnreadLeases {
 	private volatile Map<ReplicaIdentity, Sighting> sightings = Map.of();
 
 	/**
-	 * Whether de-duplication has asked for arrival times. Until then, an inbox is not
-	 * read if its session is still declared and uses this database.
+	 * Whether de-duplication has asked for arrival times. Before that, the inbox of a
+	 * provided session that is still declared and uses this database is not read: the
+	 * inbox is not stranded, and nobody needs the age of its messages.
 	 */
 	private volatile boolean arrivalsWanted;
 

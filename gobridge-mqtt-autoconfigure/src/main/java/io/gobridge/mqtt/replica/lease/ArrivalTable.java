@@ -11,7 +11,7 @@ import javax.sql.DataSource;
 
 import io.gobridge.mqtt.replica.ReplicaIdentity;
 import io.gobridge.mqtt.replica.StatementRunner;
-import io.gobridge.mqtt.store.BrokerSchema;
+import io.gobridge.mqtt.store.JdbcFailures;
 import io.gobridge.mqtt.store.JdbcStatements;
 import io.gobridge.mqtt.store.JdbcText;
 import org.jspecify.annotations.Nullable;
@@ -31,8 +31,7 @@ import org.slf4j.LoggerFactory;
  * <p>
  * The column {@code OUTBOX} has the record's key. {@code HOLDER} has the number of the
  * lease, a space, and the time at which the leader inspected its inbox. {@code RENEWAL}
- * has the oldest arrival. Times are in epoch milliseconds. Earlier releases ignore these
- * rows.
+ * has the oldest arrival. Times are in epoch milliseconds.
  */
 public final class ArrivalTable {
 
@@ -104,7 +103,7 @@ public final class ArrivalTable {
 			return this.forbidden ? otherwise : StatementRunner.once(this.source, statements);
 		}
 		catch (SQLException ex) {
-			if (!BrokerSchema.isMissingOrForbidden(ex)) {
+			if (!JdbcFailures.isMissingOrForbidden(ex)) {
 				throw ex;
 			}
 			this.forbidden = true;

@@ -13,18 +13,14 @@ import io.gobridge.mqtt.replica.StatementRunner;
 import io.gobridge.mqtt.replica.lease.BrokerRow.Connection;
 import io.gobridge.mqtt.replica.lease.BrokerRow.Verdict;
 import io.gobridge.mqtt.store.BrokerName;
-import io.gobridge.mqtt.store.BrokerSchema;
-import io.gobridge.mqtt.store.JdbcStatements.Reader;
 import io.gobridge.mqtt.store.JdbcText;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes the {@link BrokerRow} of one client identifier. If the table is
- * missing or forbidden, reads find nothing and writes are ignored. Thread-safe.
+ * Reads and writes the {@link BrokerRow} of one client identifier. Thread-safe.
  * <p>
  * Addresses are stored without credentials or a query. The row's holder can differ from
- * the lease's holder, for example if the leader runs an earlier release that does not
- * write this table.
+ * the lease's holder, since a new leader writes the row only after a renewal.
  */
 public final class BrokerTable {
 
@@ -51,48 +47,23 @@ public final class BrokerTable {
 
 	private final long inbox;
 
-	private final BrokerSchema schema;
-
 	/**
 	 * Whether the row existed at the last read or write. If so, the next write tries an
 	 * UPDATE before an INSERT.
 	 */
 	private volatile boolean exists;
 
-	BrokerTable(DataSource source, ReplicaIdentity identity, BrokerSchema schema) {
+	BrokerTable(DataSource source, ReplicaIdentity identity) {
 		this.source = source;
 		this.inbox = identity.inbox();
-		this.schema = schema;
 	}
 
-	public boolean isMissing() {
-		return this.schema.isMissing();
-	}
-
-	/** Reads the row, or returns {@code null} if the row or its table is missing. */
+	/** Reads the row, or returns {@code null} if there is none. */
 	public @Nullable BrokerRow read() throws SQLException {
-		List<BrokerRow> found = unlessMissing((connection) -> {
-			if (!this.schema.isKnown()) {
-				this.schema.found(connection.query(BrokerSchema.VERSION, (row) -> row.getInt(1)).get(0));
-			}
-			List<BrokerRow> rows = isMissing() ? List.of() : connection.query(READ, BrokerTable::row, this.inbox);
-			this.exists = !rows.isEmpty();
-			return rows;
-		});
-		return (found == null || found.isEmpty()) ? null : found.get(0);
-	}
-
-	/** Returns {@code null} if a statement finds the table missing or forbidden. */
-	private <T> @Nullable T unlessMissing(Reader<StatementRunner, T> statements) throws SQLException {
-		try {
-			return StatementRunner.once(this.source, statements);
-		}
-		catch (SQLException ex) {
-			if (this.schema.explains(ex)) {
-				return null;
-			}
-			throw ex;
-		}
+		List<BrokerRow> rows = StatementRunner.once(this.source,
+				(connection) -> connection.query(READ, BrokerTable::row, this.inbox));
+		this.exists = !rows.isEmpty();
+		return rows.isEmpty() ? null : rows.getFirst();
 	}
 
 	private static BrokerRow row(ResultSet row) throws SQLException {
@@ -113,10 +84,10 @@ public final class BrokerTable {
 	public void write(BrokerRow row) throws SQLException {
 		Object[] arguments = Stream.concat(values(row), Stream.of(this.inbox, Fence.text("HOLDER", row.holder())))
 			.toArray();
-		unlessMissing((connection) -> {
+		StatementRunner.once(this.source, (connection) -> {
 			// Fall back from update to insert, since a failover may have lost the row,
 			// and from insert to update, since another replica may have created the row.
-			if (!isMissing() && (!this.exists || connection.update(CHANGE, arguments) == 0)
+			if ((!this.exists || connection.update(CHANGE, arguments) == 0)
 					&& connection.insert(CREATE, arguments).isEmpty()) {
 				connection.update(CHANGE, arguments);
 			}
@@ -127,7 +98,7 @@ public final class BrokerTable {
 
 	/** Inserts the row unless a row exists. Does not require the lease. */
 	public void offer(BrokerRow row) throws SQLException {
-		unlessMissing(
+		StatementRunner.once(this.source,
 				(connection) -> connection.insert(INSERT + "VALUES (?, ?, ?, ?, ?, ?, ?)", values(row).toArray()));
 	}
 

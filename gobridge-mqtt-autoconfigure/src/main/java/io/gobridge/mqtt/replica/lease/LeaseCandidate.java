@@ -19,7 +19,6 @@ import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.ProcessTimer;
 import io.gobridge.mqtt.runtime.SerialQueue;
 import io.gobridge.mqtt.runtime.SessionClock;
-import io.gobridge.mqtt.store.BrokerSchema;
 import io.gobridge.mqtt.store.JdbcRefusal;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
 import org.jspecify.annotations.Nullable;
@@ -105,7 +104,7 @@ public final class LeaseCandidate implements AutoCloseable {
 		this.identity = identity;
 		this.guard = new ErasureGuard(this.clock);
 		this.table = new LeaseTable(this.connections, identity);
-		this.brokers = new BrokerTable(this.connections, identity, group.brokerSchema());
+		this.brokers = new BrokerTable(this.connections, identity);
 	}
 
 	public ReplicaIdentity identity() {
@@ -129,10 +128,6 @@ public final class LeaseCandidate implements AutoCloseable {
 
 	public SessionClock clock() {
 		return this.clock;
-	}
-
-	public BrokerSchema brokerSchema() {
-		return this.group.brokerSchema();
 	}
 
 	/** How many sessions share this replica's connections; at least one. */

@@ -23,7 +23,6 @@ import io.gobridge.mqtt.replica.StatementRunner;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.StorePool;
 import io.gobridge.mqtt.runtime.Threads;
-import io.gobridge.mqtt.store.BrokerSchema;
 import io.gobridge.mqtt.store.JointPoll;
 
 import org.springframework.util.StringUtils;
@@ -62,8 +61,6 @@ public final class LeaseGroup {
 	private final SharedConnections connections;
 
 	private final SessionClock clock;
-
-	private final BrokerSchema brokerSchema = new BrokerSchema();
 
 	/** The name of this replica in the leases that it has. */
 	private final String holder = hostName() + " (" + UUID.randomUUID().toString().substring(0, 8) + ")";
@@ -104,10 +101,6 @@ public final class LeaseGroup {
 		catch (UnknownHostException ex) {
 			return "an unnamed host";
 		}
-	}
-
-	public BrokerSchema brokerSchema() {
-		return this.brokerSchema;
 	}
 
 	SharedConnections connections() {

@@ -55,8 +55,7 @@ public record LeaseRow(long number, long beat, @Nullable String holder, @Nullabl
 		}
 		long before = this.beat >>> Integer.SIZE;
 		// The upper 32 bits hold the refused tenure's renewal count only if this row
-		// belongs to the very next tenure, and that tenure's leader has set them. Earlier
-		// releases leave these bits unchanged.
+		// belongs to the very next tenure, and that tenure's leader has set them.
 		boolean known = this.number == refused.number() + 1 && before != refused.beat() >>> Integer.SIZE;
 		return (known && before < renewals(refused.beat())) ? before : Long.MAX_VALUE;
 	}

@@ -17,7 +17,7 @@ import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.Threads;
-import io.gobridge.mqtt.store.BrokerSchema;
+import io.gobridge.mqtt.store.JdbcFailures;
 import io.gobridge.mqtt.store.UnansweredRequestException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -121,8 +121,9 @@ final class ForwardedRequest extends InputStream {
 	}
 
 	private UnansweredRequestException unanswered(SQLException failure) {
-		if (BrokerSchema.isMissingOrForbidden(failure)) {
-			return unanswered(this.leader + " takes only direct requests, since " + RequestTable.MISSING);
+		if (JdbcFailures.isMissingOrForbidden(failure)) {
+			return unanswered(this.leader + " takes only direct requests, since " + RequestTable.TABLE
+					+ " is missing or forbidden");
 		}
 		return unanswered(
 				"the database has failed on the way to " + this.leader + ": " + LeaseCandidate.describe(failure));

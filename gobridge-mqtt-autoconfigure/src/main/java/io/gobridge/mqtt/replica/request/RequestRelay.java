@@ -9,11 +9,8 @@ import java.util.Arrays;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-import io.gobridge.mqtt.replica.lease.BrokerRow;
 import io.gobridge.mqtt.replica.lease.LeaseCandidate;
 import io.gobridge.mqtt.replica.lease.LeaseRow;
-import io.gobridge.mqtt.runtime.LogText;
-import io.gobridge.mqtt.store.BrokerSchema;
 import io.gobridge.mqtt.store.UnansweredRequestException;
 import org.jspecify.annotations.Nullable;
 
@@ -33,9 +30,6 @@ public final class RequestRelay {
 
 	private volatile Supplier<@Nullable String> lastError = () -> null;
 
-	/** The name of the last leader that was found to answer forwarded requests. */
-	private volatile @Nullable String answering;
-
 	public RequestRelay(LeaseCandidate candidate) {
 		this.candidate = candidate;
 	}
@@ -45,8 +39,7 @@ public final class RequestRelay {
 	 * replica takes from now on.
 	 */
 	public void answerWith(Function<byte[], InputStream> operations) {
-		BrokerSchema schema = this.candidate.brokerSchema();
-		this.candidate.pollRequestsWith((lease) -> new RequestResponder(lease, schema,
+		this.candidate.pollRequestsWith((lease) -> new RequestResponder(lease,
 				(request) -> Arrays.equals(request, errorRequest()) ? writeError() : operations.apply(request)));
 	}
 
@@ -67,11 +60,7 @@ public final class RequestRelay {
 		return new ByteArrayInputStream(((error != null) ? ERROR + error : "").getBytes(StandardCharsets.UTF_8));
 	}
 
-	/**
-	 * Returns the request for the leader's last error. A leader of an earlier release
-	 * does not know this format, and answers with a refusal in JSON, which
-	 * {@link #readError} ignores.
-	 */
+	/** Returns the request for the leader's last error. */
 	public static byte[] errorRequest() {
 		return "{\"format\":2}".getBytes(StandardCharsets.UTF_8);
 	}
@@ -94,7 +83,9 @@ public final class RequestRelay {
 	public InputStream askLeader(boolean write, byte[] request) throws UnansweredRequestException {
 		try {
 			LeaseRow row = this.candidate.read();
-			checkAnswers(row.holder());
+			if (row.holder() == null || this.candidate.holder().equals(row.holder())) {
+				throw new UnansweredRequestException("there is no leader yet", false);
+			}
 			RequestTable table = new RequestTable(this.candidate.dataSource(), this.candidate.identity());
 			ForwardedRequest forwarded = new ForwardedRequest(table, row, this.candidate.clock());
 			forwarded.send(write, request);
@@ -102,27 +93,6 @@ public final class RequestRelay {
 		}
 		catch (SQLException ex) {
 			throw new UnansweredRequestException("the database has failed: " + LeaseCandidate.describe(ex), false);
-		}
-	}
-
-	/**
-	 * Fails unless the leader answers forwarded requests. A leader that has written a
-	 * {@link BrokerRow} answers them, since both features came with the same release.
-	 */
-	private void checkAnswers(@Nullable String leader) throws SQLException, UnansweredRequestException {
-		if (leader == null || leader.equals(this.candidate.holder())) {
-			throw new UnansweredRequestException("there is no leader yet", false);
-		}
-		if (!leader.equals(this.answering)) {
-			BrokerRow record = this.candidate.brokers().read();
-			if (record == null || !leader.equals(record.holder())) {
-				String reason = this.candidate.brokers().isMissing() ? RequestTable.MISSING
-						: "it runs an earlier version or is still taking over";
-				throw new UnansweredRequestException(
-						"the leader " + LogText.escaped(leader) + " takes only direct requests, since " + reason,
-						false);
-			}
-			this.answering = leader;
 		}
 	}
 

@@ -23,7 +23,7 @@ import io.gobridge.mqtt.replica.lease.Lease;
 import io.gobridge.mqtt.replica.lease.RequestPoll;
 import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.Threads;
-import io.gobridge.mqtt.store.BrokerSchema;
+import io.gobridge.mqtt.store.JdbcFailures;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,8 +55,6 @@ final class RequestResponder implements RequestPoll {
 
 	private final RequestTable table;
 
-	private final BrokerSchema schema;
-
 	private final Function<byte[], InputStream> operations;
 
 	private final AtomicReference<State> state = new AtomicReference<>(State.UNSURE);
@@ -67,10 +65,9 @@ final class RequestResponder implements RequestPoll {
 	 */
 	private final Map<Long, Exchange> exchanges = new HashMap<>();
 
-	RequestResponder(Lease lease, BrokerSchema schema, Function<byte[], InputStream> operations) {
+	RequestResponder(Lease lease, Function<byte[], InputStream> operations) {
 		this.lease = lease;
 		this.table = new RequestTable(lease.dataSource(), lease.identity());
-		this.schema = schema;
 		this.operations = operations;
 	}
 
@@ -91,7 +88,7 @@ final class RequestResponder implements RequestPoll {
 
 	@Override
 	public void wakeIfUnsure() {
-		if (this.schema.isKnown() && !this.schema.isMissing() && this.state.compareAndSet(State.UNSURE, State.AWAKE)) {
+		if (this.state.compareAndSet(State.UNSURE, State.AWAKE)) {
 			this.lease.followUp(() -> Threads.start(THREAD_NAME, null, this::serve));
 		}
 	}
@@ -118,12 +115,10 @@ final class RequestResponder implements RequestPoll {
 			}
 		}
 		catch (SQLException ex) {
-			if (BrokerSchema.isMissingOrForbidden(ex)) {
+			if (JdbcFailures.isMissingOrForbidden(ex)) {
 				next = State.CLOSED;
-				logger.warn(
-						"This leader answers only direct requests, since it cannot use GOBRIDGE_OPERATOR_REQUEST: "
-								+ "{}. Run R__gobridge_007.sql, grant access to that table, and restart",
-						StatementRunner.describe(ex));
+				logger.warn("This leader answers only direct requests, since it cannot use GOBRIDGE_OPERATOR_REQUEST: "
+						+ "{}. Grant access to that table, and restart", StatementRunner.describe(ex));
 			}
 			else {
 				logger.debug("Requests are answered after the next renewal: {}", StatementRunner.describe(ex));

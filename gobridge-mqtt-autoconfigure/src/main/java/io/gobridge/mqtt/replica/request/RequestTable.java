@@ -54,8 +54,6 @@ final class RequestTable {
 	 */
 	static final int MAX_ROWS = 32;
 
-	static final String MISSING = "the tables of R__gobridge_007.sql are missing or forbidden";
-
 	static final String TABLE = "GOBRIDGE_OPERATOR_REQUEST";
 
 	private static final String ROW = " WHERE INBOX_ID = ? AND REQUEST_ID = ?";

@@ -350,7 +350,7 @@ final class ConnectionCycle implements Attempt.Handlers {
 			dialAfter(Duration.ZERO);
 		}
 		else if (objection != null) {
-			requireMigration(objection);
+			requireMigration(objection, SessionLog.Suspension.UNKNOWN_HISTORY);
 		}
 		else if (this.migration != null) {
 			this.status.closed(reason);
@@ -422,12 +422,16 @@ final class ConnectionCycle implements Attempt.Handlers {
 
 	/** Stops dialling until {@link #reconnect}. What is not acknowledged stays so. */
 	void requireMigration(MigrationRequired required) {
+		requireMigration(required, SessionLog.Suspension.OTHER);
+	}
+
+	private void requireMigration(MigrationRequired required, SessionLog.Suspension kind) {
 		if (this.stopping != null || this.migration != null) {
 			return;
 		}
 		this.migration = required;
 		this.redialAtOnce = false;
-		this.status.migrationRequired(required);
+		this.status.migrationRequired(required, kind);
 		this.requests.notConnected(required.reason());
 		this.runs.retire();
 		Attempt attempt = this.current;

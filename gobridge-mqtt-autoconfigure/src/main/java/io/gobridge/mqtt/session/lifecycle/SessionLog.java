@@ -187,9 +187,9 @@ final class SessionLog {
 		}
 	}
 
-	void migrationRequired(MigrationRequired migration) {
-		if (migration.reason().contains(Runbook.MIGRATION_REQUIRED.toString())) {
-			// Such a reason is complete, and leaves the ways out to the runbook.
+	void migrationRequired(MigrationRequired migration, Suspension kind) {
+		if (kind == Suspension.UNKNOWN_HISTORY && this.keys.hasAllKeys()) {
+			// That reason names the likely cause, and leaves the ways out to the runbook.
 			logger.error("Session '{}' is suspended: {}", this.name, migration.reason());
 			return;
 		}
@@ -211,6 +211,16 @@ final class SessionLog {
 
 	void stopped() {
 		logger.info("Session '{}' is stopped", this.name);
+	}
+
+	/** Why a session waits for a decision. */
+	enum Suspension {
+
+		/** The broker has kept a session of whose subscriptions nothing is recorded. */
+		UNKNOWN_HISTORY,
+
+		OTHER
+
 	}
 
 }

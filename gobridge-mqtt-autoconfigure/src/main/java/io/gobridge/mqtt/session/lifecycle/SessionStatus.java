@@ -333,12 +333,12 @@ final class SessionStatus {
 	}
 
 	/** Suspends the session until somebody has decided. */
-	void migrationRequired(MigrationRequired migration) {
+	void migrationRequired(MigrationRequired migration, SessionLog.Suspension kind) {
 		this.migration = migration;
 		this.customer.summarize(migration);
 		recordError(migration.reason());
 		moveTo(SessionState.MIGRATION_REQUIRED);
-		this.log.migrationRequired(migration);
+		this.log.migrationRequired(migration, kind);
 		this.callbacks.publish(new MqttMigrationRequiredEvent(this.session, this.name, migration));
 		this.requests.failFirstConnection(new MigrationRequiredException(this.name, migration));
 	}

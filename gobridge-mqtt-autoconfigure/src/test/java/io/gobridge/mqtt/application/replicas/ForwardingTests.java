@@ -189,21 +189,15 @@ class ForwardingTests extends ResourceFixture {
 		assertThat(List.of(routeState(through), routeState(this.leader.operator))).containsOnly("RUNNING");
 	}
 
-	@ParameterizedTest
-	@ValueSource(booleans = { false, true })
-	void withoutTheTableAStandbyNamesTheScriptAndStillDeletes(boolean droppedLater) {
-		if (!droppedLater) {
-			this.database = DatabaseKind.H2.createAsOf("c43941ba");
-		}
+	@Test
+	void withoutTheTableAStandbyNamesItAndStillDeletes() {
 		Operator through = startBoth("gobridge.mqtt.jdbc.initialize-schema=never");
-		if (droppedLater) {
-			through.awaitLeader();
-			new JdbcTemplate(this.database).execute("DROP TABLE GOBRIDGE_OPERATOR_REQUEST");
-		}
+		through.awaitLeader();
+		new JdbcTemplate(this.database).execute("DROP TABLE GOBRIDGE_OPERATOR_REQUEST");
 		send("readings/1", "bad");
 		String id = through.awaitDeadLetters(1).at("/0/id").asString();
 
-		assertThat(through.post(ROUTE + "pause", null).unavailable("NOT_RUN")).contains("R__gobridge_007.sql");
+		assertThat(through.post(ROUTE + "pause", null).unavailable("NOT_RUN")).contains("GOBRIDGE_OPERATOR_REQUEST");
 		through.post(LETTERS + "/" + id + "/redrive", null).unavailable("NOT_RUN");
 		through.post(LETTERS, "{'action': 'redrive'}").unavailable("NOT_RUN");
 		assertThat(through.get(LETTERS + "/" + id).json().hasNonNull("lastRedrive")).isFalse();
@@ -240,7 +234,7 @@ class ForwardingTests extends ResourceFixture {
 		user.limitConnections(0);
 
 		start(SessionState.STANDBY).operator.awaitLeader();
-		assertThat(log).doesNotContain("R__gobridge_007", "from schema version 7");
+		assertThat(log).doesNotContain("answers only direct requests");
 	}
 
 	@Test

@@ -87,7 +87,7 @@ class KeyExpiryTests extends ResourceFixture {
 		FleetReplica former = replica(DEDUPLICATE).awaitLeading();
 		awaitRecord();
 		former.close();
-		// Like an earlier release, a replica without de-duplication does not record its
+		// A replica without de-duplication does not record its
 		// backlog.
 		FleetReplica silent = replica().awaitLeading();
 		addKey(1_000);

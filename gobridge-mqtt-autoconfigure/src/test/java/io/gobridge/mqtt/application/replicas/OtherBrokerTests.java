@@ -2,7 +2,6 @@ package io.gobridge.mqtt.application.replicas;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -308,37 +307,6 @@ class OtherBrokerTests {
 		this.site.awaitRecord("SECOND_CONNECTION", "COEXISTS");
 		this.site.sql.execute("DELETE FROM GOBRIDGE_SESSION_BROKER; UPDATE GOBRIDGE_SESSION_LEASE SET BEAT = 0");
 		this.site.awaitRecord("SECOND_CONNECTION", "COEXISTS");
-	}
-
-	@Test
-	void besideALeaderThatRecordsNothingAnImportEndsTheLastRecordedOwnership() {
-		begin(DatabaseKind.H2.create());
-		FleetReplica earlier = this.site.replica(this.first.url()).awaitLeading();
-		this.site.awaitRecord("SECOND_CONNECTION", "COEXISTS");
-		earlier.close();
-		// Hiding the table simulates a leader of release c43941ba, which does not record
-		// its broker.
-		this.site.sql.execute("ALTER TABLE GOBRIDGE_SESSION_BROKER RENAME TO HIDDEN");
-		this.site.replica(this.second.url(), "jdbc.initialize-schema=never").awaitLeading();
-		this.site.sql.execute("ALTER TABLE HIDDEN RENAME TO GOBRIDGE_SESSION_BROKER");
-		FleetReplica standby = this.site.replica(this.second.url(), "store.import-from=jdbc:fleet/default")
-			.awaitStandby();
-		standby.template().publish("commands", "works").join();
-		await().until(() -> standby.isReady() && standby.problems().isEmpty());
-	}
-
-	@ParameterizedTest
-	@EnumSource
-	void withSchema6OneLineSaysWhatIsOff(DatabaseKind kind, CapturedOutput output) {
-		begin(kind.createAsOf("c43941ba"));
-		FleetReplica replica = this.site.replica(this.first.url(), OUTBOX, "jdbc.initialize-schema=never",
-				"sessions.b.url=" + this.second.url(), "sessions.b.client-id=b");
-		replica.awaitLeading().template().publishDurably("commands", "first").published().join();
-		replica.template().publish("commands", "second").join();
-		assertThat(output.getAll().lines().filter((line) -> line.toUpperCase(Locale.ROOT).contains("_BROKER")))
-			.singleElement()
-			.asString()
-			.contains("schema version 7", "has version 6");
 	}
 
 	@ParameterizedTest

@@ -22,6 +22,7 @@ import io.gobridge.mqtt.route.MqttRouteSnapshot;
 import io.gobridge.mqtt.route.RouteState;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.store.DatabaseKind;
+import io.gobridge.mqtt.store.TestDatabase;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -62,6 +63,7 @@ class ReleasedReplicaTests {
 
 	private void takeOver(String release, DatabaseKind kind, DataSource database) {
 		new ResourceDatabasePopulator(false, false, "UTF-8", kind.released(release + "/replica")).execute(database);
+		TestDatabase.create(database, kind.platform());
 		try (ScriptedBroker broker = ScriptedBroker.run().autoRespond()) {
 			if (!release.equals("c43941ba")) {
 				// The release has recorded the port that its broker happened to have.

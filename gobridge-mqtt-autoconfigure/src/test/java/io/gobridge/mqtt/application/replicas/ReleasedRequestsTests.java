@@ -16,8 +16,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -29,28 +27,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests that a leader of this build answers the requests that a standby of an earlier
+ * Tests that a leader of this build answers the requests that a standby of the last
  * release forwards through the database, as it must during a rolling update.
  */
 @EnabledIfMosquitto
 @Timeout(180)
 @Tag("slow")
 @Tag("promise")
-@ParameterizedClass
-@ValueSource(strings = { "2658347e", "5448114b", "1113f8de" })
 class ReleasedRequestsTests extends ResourceFixture {
 
-	private final String release;
+	private static final String RELEASE = "cf3a79a6";
 
-	private final DataSource database;
+	private final DataSource database = DatabaseKind.H2.createAsOf(RELEASE);
 
-	private final JdbcTemplate sql;
-
-	ReleasedRequestsTests(String release) {
-		this.release = release;
-		this.database = DatabaseKind.H2.createAsOf(release);
-		this.sql = new JdbcTemplate(this.database);
-	}
+	private final JdbcTemplate sql = new JdbcTemplate(this.database);
 
 	@Test
 	void aWriteAndAReadAreAnsweredAsTheReleaseDid(@TempDir Path directory) throws IOException {
@@ -116,7 +106,7 @@ class ReleasedRequestsTests extends ResourceFixture {
 	}
 
 	private byte[] fixture(String step) throws IOException {
-		return new ClassPathResource("released-data/" + this.release + "/requests/" + step).getContentAsByteArray();
+		return new ClassPathResource("released-data/" + RELEASE + "/requests/" + step).getContentAsByteArray();
 	}
 
 }

@@ -50,7 +50,7 @@ class RollingUpdateTests {
 
 	/**
 	 * A slow connection to the broker keeps unsent messages in the outbox of the leader
-	 * that runs the earlier release. It must stay slow until the successor has started.
+	 * that runs the last release. It must stay slow until the successor has started.
 	 */
 	@Test
 	void everyPublishOfAFilledOutboxArrivesThroughAnUpdate() {

@@ -271,22 +271,6 @@ class SecondConnectionTests {
 		next.template().publish("commands", "works").join();
 	}
 
-	@Test
-	void withSchema6NoMessageIsLost(CapturedOutput output) {
-		this.site = new FleetReadings(DatabaseKind.H2.createAsOf("c43941ba"), this.directory);
-		startBroker(true);
-		replica(KEY, "jdbc.initialize-schema=never").awaitLeading().close();
-		send(200);
-		replica("jdbc.initialize-schema=never").awaitLeading();
-		FleetReplica standby = duringTraffic(
-				CompletableFuture.supplyAsync(() -> replica("jdbc.initialize-schema=never")));
-		send(1);
-		this.site.awaitReadings(this.sent);
-		await().until(standby::isReady);
-		assertThat(output.getAll().lines().filter((line) -> line.contains("schema version 7"))).as("one for each start")
-			.hasSize(3);
-	}
-
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
 	void aStandbyForANewBrokerLeavesNothingThereThatStopsItsTakeover(boolean imports) {

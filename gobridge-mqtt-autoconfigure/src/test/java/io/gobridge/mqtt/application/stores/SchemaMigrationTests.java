@@ -2,17 +2,12 @@ package io.gobridge.mqtt.application.stores;
 
 import java.io.IOException;
 import java.lang.reflect.Proxy;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -26,6 +21,7 @@ import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
 import javax.sql.DataSource;
 
@@ -40,8 +36,6 @@ import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -51,9 +45,6 @@ import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.predicate.RuntimeHintsPredicates;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.sql.init.DatabaseInitializationMode;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
@@ -69,7 +60,6 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
  * Tests that every way of creating or upgrading the tables leads to the same schema.
  */
 @Timeout(120)
-@ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
 @Tag("promise")
 class SchemaMigrationTests {
@@ -131,24 +121,11 @@ class SchemaMigrationTests {
 	}
 
 	@Test
-	void mySqlMigrationsAndSchemaScriptMatchThoseOfMariaDb() {
+	void mySqlMigrationsMatchThoseOfMariaDb() {
 		DataSource migrated = DatabaseKind.MARIADB.createEmpty();
 		TestDatabase.create(migrated, "mysql");
 		assertCurrent(DatabaseKind.MARIADB, migrated);
-		DataSource created = DatabaseKind.MARIADB.createEmpty();
-		TestDatabase.runSchemaScript(created, "mysql");
-		initialize(created);
-		assertCurrent(DatabaseKind.MARIADB, created);
-	}
 
-	@ParameterizedTest
-	@EnumSource
-	void releasedScriptsLeadToTablesThatTheMigrationsAdopt(DatabaseKind kind) {
-		DataSource database = kind.createAsOf("f8974e9");
-		TestDatabase.runSchemaScript(database, kind.platform());
-		TestDatabase.upgrade(database, kind.platform());
-		initialize(database);
-		assertCurrent(kind, database);
 	}
 
 	@ParameterizedTest
@@ -185,9 +162,7 @@ class SchemaMigrationTests {
 	 * Liquibase refuses to start when a migration that it has applied has changed.
 	 */
 	@ParameterizedTest
-	@CsvSource({ "schema-gobridge-%s.sql, 098f1388ecb22609afc702b3fd984272",
-			"upgrade-gobridge-%s.sql, 9b23e7b3a9b8995b2a9e41b353df6f30",
-			"migration/%s/R__gobridge_001.sql, 87e84812e64552eaaaa5dfc817fe4bb7",
+	@CsvSource({ "migration/%s/R__gobridge_001.sql, 87e84812e64552eaaaa5dfc817fe4bb7",
 			"migration/%s/R__gobridge_002.sql, 142b8cc0d759807c794bdff18716b6d1",
 			"migration/%s/R__gobridge_003.sql, ec8fee0bee3fd7d368582886d22459fb",
 			"migration/%s/R__gobridge_004.sql, a39ee912c46bc9372e276a02d5430efd",
@@ -210,12 +185,29 @@ class SchemaMigrationTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void tablesFromTheThirdReleaseOnBecomeCurrent(DatabaseKind kind) {
-		for (String release : List.of("21927824", "c798cb40", "c43941ba", "2658347e", "5448114b", "1113f8de")) {
+	void theTablesOfEveryReleaseAreRefusedUntilTheyAreCurrent(DatabaseKind kind) {
+		Map<String, Integer> lacking = Map.of("f8974e9", 2, "0fc4182", 3, "21927824", 5, "c798cb40", 6, "c43941ba", 7);
+		lacking.forEach((release, version) -> {
 			DataSource database = kind.createAsOf(release);
+			assertThat(Analyses.of(catchThrowable(() -> check(database))).getDescription())
+				.contains(migration(kind.platform(), version).getPath());
 			initialize(database);
 			assertCurrent(kind, database);
+			assertThat(check(database)).isFalse();
+		});
+		for (String release : List.of("2658347e", "5448114b", "1113f8de", "36cca5e2", "cf3a79a6")) {
+			DataSource database = kind.createAsOf(release);
+			assertThat(check(database)).isFalse();
+			assertCurrent(kind, database);
 		}
+	}
+
+	@Test
+	void aUserWhoMayNotReadTheVersionStarts() {
+		DataSource database = DatabaseKind.H2.create();
+		new JdbcTemplate(database).execute("CREATE USER LIMITED PASSWORD ''; GRANT ALL ON GOBRIDGE_LEDGER TO LIMITED");
+		String url = ((DriverManagerDataSource) database).getUrl().split(";")[0];
+		assertThat(check(new DriverManagerDataSource(url, "LIMITED", ""))).isFalse();
 	}
 
 	@Test
@@ -244,21 +236,20 @@ class SchemaMigrationTests {
 
 	@ParameterizedTest
 	@EnumSource(names = { "POSTGRESQL", "MARIADB" })
-	void optionalMigrationGivesWayToALongReader(DatabaseKind kind, CapturedOutput output) throws SQLException {
+	void aMigrationGivesWayToALongReaderAndFailsTheStart(DatabaseKind kind) {
 		DataSource database = kind.createAsOf("0fc4182");
-		initializeDuring("SELECT * FROM GOBRIDGE_DEAD_LETTER", database);
-		assertThat(output).contains("Continuing with schema version 2");
+		assertThat(catchThrowable(() -> initializeDuring("SELECT * FROM GOBRIDGE_DEAD_LETTER", database)))
+			.hasMessageContaining("migration 3 failed");
 		initialize(database);
 		assertCurrent(kind, database);
 	}
 
 	@Test
-	void userWithoutAlterPrivilegeStartsOnlyOnUsableTables(CapturedOutput output) {
-		initialize(withoutAlter(DatabaseKind.MARIADB.createAsOf("0fc4182")));
-		assertThat(output).contains("Continuing with schema version 2", MIGRATIONS + MariaDb.platform());
-		DataSource unusable = withoutAlter(DatabaseKind.MARIADB.createAsOf("f8974e9"));
+	void userWithoutAlterPrivilegeStartsOnlyOnCurrentTables() {
+		assertThat(initialize(withoutAlter(DatabaseKind.MARIADB.create()))).isFalse();
+		DataSource unusable = withoutAlter(DatabaseKind.MARIADB.createAsOf("0fc4182"));
 		FailureAnalysis analysis = Analyses.of(catchThrowable(() -> initialize(unusable)));
-		assertThat(analysis.getDescription()).contains("migration 2", "ALTER command denied");
+		assertThat(analysis.getDescription()).contains("migration 3", "ALTER command denied");
 		assertThat(analysis.getAction()).contains(MIGRATIONS + MariaDb.platform());
 	}
 
@@ -269,21 +260,6 @@ class SchemaMigrationTests {
 		FailureAnalysis analysis = Analyses.of(catchThrowable(() -> initialize(database)));
 		assertThat(analysis.getDescription()).contains(product, "gobridge.mqtt.jdbc.initialize-schema");
 		assertThat(analysis.getAction()).contains("PostgreSQL, MySQL, MariaDB or H2");
-	}
-
-	@Test
-	void scriptOfTheApplicationServesAnotherDatabase(@TempDir Path classes) throws IOException {
-		Path scripts = Files.createDirectories(classes.resolve("io/gobridge/mqtt/store/jdbc"));
-		Files.writeString(scripts.resolve("schema-gobridge-hsqldb.sql"), "CREATE TABLE OWN_SCRIPT (ID INTEGER);");
-		DataSource database = reportingProduct("HSQL Database Engine");
-		try (URLClassLoader loader = new URLClassLoader(new URL[] { classes.toUri().toURL() },
-				getClass().getClassLoader())) {
-			new ApplicationContextRunner().withClassLoader(loader)
-				.withBean(MqttSchemaInitializer.class,
-						() -> new MqttSchemaInitializer(database, DatabaseInitializationMode.ALWAYS))
-				.run((context) -> assertThat(context).hasNotFailed());
-		}
-		assertThat(new JdbcTemplate(database).queryForList("SELECT ID FROM OWN_SCRIPT")).isEmpty();
 	}
 
 	@Test
@@ -301,12 +277,15 @@ class SchemaMigrationTests {
 		return new MqttSchemaInitializer(database, DatabaseInitializationMode.ALWAYS).initializeDatabase();
 	}
 
+	private static boolean check(DataSource database) {
+		return new MqttSchemaInitializer(database, DatabaseInitializationMode.NEVER).initializeDatabase();
+	}
+
 	private static void initializeDuring(String sql, DataSource database) throws SQLException {
 		try (Connection connection = database.getConnection(); Statement statement = connection.createStatement()) {
 			connection.setAutoCommit(false);
 			statement.execute(sql);
-			assertThat(CompletableFuture.supplyAsync(() -> initialize(database)))
-				.succeedsWithin(Duration.ofSeconds(30));
+			CompletableFuture.supplyAsync(() -> initialize(database)).orTimeout(30, TimeUnit.SECONDS).join();
 		}
 	}
 

@@ -304,9 +304,9 @@ class StoreImportTests {
 	}
 
 	@Test
-	void tablesWithoutTheApplicationColumnStillWork() {
-		new JdbcTemplate(this.database).execute("ALTER TABLE GOBRIDGE_DEAD_LETTER DROP COLUMN APPLICATION_NAME");
+	void deadLettersWithoutAnApplicationAreImportedAsUnowned() {
 		fill(application("app", "jdbc"));
+		new JdbcTemplate(this.database).update("UPDATE GOBRIDGE_DEAD_LETTER SET APPLICATION_NAME = NULL");
 		drain(application("app", "jdbc", "gobridge.mqtt.sessions.plant.")
 			.withPropertyValues("gobridge.mqtt.sessions.plant.store.import-from=app/default,unowned/default"));
 	}

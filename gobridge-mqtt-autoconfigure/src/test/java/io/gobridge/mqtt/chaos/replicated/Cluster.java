@@ -141,11 +141,7 @@ final class Cluster implements AutoCloseable {
 			// Each replica reaches the broker through another proxy port, so a cluster-id
 			// must tell them that it is the same broker.
 			keys.add(prefix + "cluster-id=broker");
-			// Only this build gets the broker type, since an earlier release may not know
-			// the value mosquitto.
-			if (engine == EngineVersion.BUILD) {
-				keys.add(prefix + "session.broker-type=mosquitto");
-			}
+			keys.add(prefix + "session.broker-type=mosquitto");
 			if (this.setup.provided()) {
 				// Shortens how long a message waits for a matching route, so that an
 				// outage of the route provider can last longer than that. It also speeds

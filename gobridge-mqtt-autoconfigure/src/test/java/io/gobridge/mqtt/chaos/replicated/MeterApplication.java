@@ -201,8 +201,6 @@ class MeterApplication implements ChildApplication.Answers {
 					"insert into reading (number, topic, token, process, called_at, route, revision) "
 							+ "values (?, ?, ?, ?, ?, ?, ?)",
 					number, topic, token, this.process, System.currentTimeMillis(), session, revision);
-			// Only the guest session uses MqttTopologyManager, since this class also runs
-			// on earlier releases that lack it.
 			MqttOperations template = session.equals(Guest.NAME)
 					? this.beans.getBean(MqttTopologyManager.class).template(session)
 					: this.beans.getBean(SessionEngines.class).get(session).template();

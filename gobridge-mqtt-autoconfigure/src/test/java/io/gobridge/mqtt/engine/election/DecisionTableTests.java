@@ -52,9 +52,8 @@ class DecisionTableTests {
 			.row("The replica does not know who leads, and has the verdict `COEXISTS`", "dials beside its probe",
 					(facts) -> isBlind(facts) && coexists(facts))
 			.row("The replica does not know who leads", "waits", this::isBlind)
-			.row("The leader took over less than a second ago and has no row yet, and the table exists", "waits",
-					(facts) -> hasLeader(facts) && leadersRow(facts) == null && seconds(facts) < 1
-							&& !facts.lease().tableMissing())
+			.row("The leader took over less than a second ago and has no row yet", "waits",
+					(facts) -> hasLeader(facts) && leadersRow(facts) == null && seconds(facts) < 1)
 			.row("The leader has no row, or uses another broker", "dials beside its probe",
 					(facts) -> hasLeader(facts) && (leadersRow(facts) == null || hasOtherBroker(facts)))
 			.row("The leader is dialling, or its verdict is `PENDING` or closes the connection", "waits",
@@ -65,8 +64,7 @@ class DecisionTableTests {
 					(facts) -> hasLeader(facts) || !facts.lease().eligible())
 			.row("The replica is proven or worth trying, so its session dials first", "waits",
 					(facts) -> isProven(facts) || isWorthTrying(facts))
-			.row("The table exists, and has no row", "claims the first probe",
-					(facts) -> facts.lease().brokerRow() == null && !facts.lease().tableMissing())
+			.row("There is no row", "claims the first probe", (facts) -> facts.lease().brokerRow() == null)
 			.row("Another replica has claimed the first probe for these addresses, and this replica has waited less than 3 s",
 					"waits", (facts) -> isClaimedByAnother(facts.lease().brokerRow()) && seconds(facts) < 3)
 			.otherwise("only probes")

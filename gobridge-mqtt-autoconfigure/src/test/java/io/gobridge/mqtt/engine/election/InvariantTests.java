@@ -109,8 +109,7 @@ class InvariantTests {
 		for (int step = 0; step < 3 * Situations.AGES.size(); step++) {
 			Duration age = Situations.AGES.get(step / 3);
 			facts = facts.withObserved(Situations.standby(age.toNanos()))
-				.leaseRead(
-						new LeaseSnapshot(SELF, BROKER, null, age, lease.sawLeader(), row, lease.tableMissing(), true));
+				.leaseRead(new LeaseSnapshot(SELF, BROKER, null, age, lease.sawLeader(), row, true));
 			ElectionDecision decision = ElectionDecision.of(facts);
 			if (decision.mayLead()) {
 				return true;

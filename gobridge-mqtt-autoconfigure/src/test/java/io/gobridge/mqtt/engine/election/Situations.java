@@ -87,9 +87,8 @@ final class Situations {
 					ElectionFlag.RECHECK_DUE, ElectionFlag.SESSION_BACKING_OFF));
 		}
 		BrokerRow foreign = new BrokerRow(OTHER, BROKERS.get(2), true, Connection.CONNECTED, Verdict.COEXISTS);
-		List<LeaseSnapshot> leases = List.of(
-				new LeaseSnapshot(SELF, BROKER, null, Duration.ZERO, false, null, false, true),
-				new LeaseSnapshot(SELF, BROKER, OTHER, Duration.ZERO, true, foreign, false, true));
+		List<LeaseSnapshot> leases = List.of(new LeaseSnapshot(SELF, BROKER, null, Duration.ZERO, false, null, true),
+				new LeaseSnapshot(SELF, BROKER, OTHER, Duration.ZERO, true, foreign, true));
 		List<Deadlines> deadlines = List.of(PASSED, new Deadlines(1, 1, 0), new Deadlines(0, 0, 1));
 		return sessionFacts().flatMap((observed) -> flags.stream()
 			.flatMap((set) -> VERDICTS.stream()
@@ -118,12 +117,10 @@ final class Situations {
 		List<LeaseSnapshot> leases = new ArrayList<>();
 		for (Duration age : AGES) {
 			for (BrokerRow row : rows()) {
-				for (boolean missing : (row != null) ? List.of(false) : List.of(false, true)) {
-					leases.add(new LeaseSnapshot(SELF, BROKER, OTHER, age, true, row, missing, true));
-					leases.add(new LeaseSnapshot(SELF, BROKER, null, age, true, row, missing, true));
-					leases.add(new LeaseSnapshot(SELF, BROKER, null, age, false, row, missing, true));
-					leases.add(new LeaseSnapshot(SELF, BROKER, null, age, true, row, missing, false));
-				}
+				leases.add(new LeaseSnapshot(SELF, BROKER, OTHER, age, true, row, true));
+				leases.add(new LeaseSnapshot(SELF, BROKER, null, age, true, row, true));
+				leases.add(new LeaseSnapshot(SELF, BROKER, null, age, false, row, true));
+				leases.add(new LeaseSnapshot(SELF, BROKER, null, age, true, row, false));
 			}
 		}
 		return leases;

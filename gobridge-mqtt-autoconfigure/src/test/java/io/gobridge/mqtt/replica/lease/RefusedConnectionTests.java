@@ -8,7 +8,6 @@ import io.gobridge.mqtt.outbox.OutboxBroker;
 import io.gobridge.mqtt.replica.ReplicaIdentity;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.store.BrokerName;
-import io.gobridge.mqtt.store.BrokerSchema;
 import io.gobridge.mqtt.store.EnabledIfMariaDb;
 import io.gobridge.mqtt.store.JdbcFailures;
 import io.gobridge.mqtt.store.JdbcStore;
@@ -31,8 +30,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 @EnabledIfMariaDb
 @Tag("slow")
 class RefusedConnectionTests {
-
-	private final BrokerSchema schema = new BrokerSchema();
 
 	@AutoClose
 	private final MariaDbUser user = new MariaDbUser();
@@ -57,13 +54,13 @@ class RefusedConnectionTests {
 	}
 
 	private BrokerTable brokers() {
-		return new BrokerTable(this.user.dataSource(), new ReplicaIdentity("meters", "fleet"), this.schema);
+		return new BrokerTable(this.user.dataSource(), new ReplicaIdentity("meters", "fleet"));
 	}
 
 	private JdbcOutbox outbox() {
 		JdbcOutbox outbox = new JdbcOutbox(new JdbcStore(this.user.dataSource(), Runnable::run), "commands", 9, "",
 				SessionClock.SYSTEM);
-		outbox.sendsTo(new OutboxBroker(this.schema, "commands", new StoreRule("default", "", false,
+		outbox.sendsTo(new OutboxBroker("commands", new StoreRule("default", "", false,
 				new BrokerName("tcp://broker", null), StoreRule.Declaration.NONE, true)));
 		return outbox;
 	}
@@ -71,8 +68,8 @@ class RefusedConnectionTests {
 	private void assertNoVerdict(String remedy) {
 		assertThatExceptionOfType(SQLException.class).isThrownBy(brokers()::read);
 		assertThatThrownBy(outbox().hold()::join).hasMessageContaining(remedy)
-			.satisfies((failure) -> assertThat(this.schema.explains(JdbcFailures.sqlException(failure))).isFalse());
-		assertThat(this.schema.isKnown()).isFalse();
+			.satisfies((failure) -> assertThat(JdbcFailures.isMissingOrForbidden(JdbcFailures.sqlException(failure)))
+				.isFalse());
 	}
 
 	private void assertRecovery() throws SQLException {

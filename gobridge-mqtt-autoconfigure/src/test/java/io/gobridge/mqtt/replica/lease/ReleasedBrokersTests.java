@@ -9,7 +9,6 @@ import io.gobridge.mqtt.outbox.OutboxBroker;
 import io.gobridge.mqtt.replica.ReplicaIdentity;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.store.BrokerName;
-import io.gobridge.mqtt.store.BrokerSchema;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.StoreRule;
@@ -45,13 +44,13 @@ class ReleasedBrokersTests {
 		new ResourceDatabasePopulator(kind.released(release + "/brokers")).execute(database);
 		String address = "tcp://127.0.0.1:" + port;
 
-		assertThat(new BrokerTable(database, new ReplicaIdentity("meters", "fleet"), new BrokerSchema()).read())
+		assertThat(new BrokerTable(database, new ReplicaIdentity("meters", "fleet")).read())
 			.isEqualTo(new BrokerRow("replica (" + holder + ")", new BrokerName(address, "north"), true,
 					BrokerRow.Connection.CONNECTED, BrokerRow.Verdict.COEXISTS));
 
 		JdbcOutbox outbox = new JdbcOutbox(new JdbcStore(database, Runnable::run), "commands", 9, "",
 				SessionClock.SYSTEM);
-		outbox.sendsTo(new OutboxBroker(new BrokerSchema(), "commands", new StoreRule("default", "", false,
+		outbox.sendsTo(new OutboxBroker("commands", new StoreRule("default", "", false,
 				new BrokerName(address, "south"), StoreRule.Declaration.NONE, true)));
 		// The lease stands for a running replica of the recorded broker.
 		assertThat(new JdbcOutbox(new JdbcStore(database, Runnable::run), "commands", 9, "", SessionClock.SYSTEM).hold()
