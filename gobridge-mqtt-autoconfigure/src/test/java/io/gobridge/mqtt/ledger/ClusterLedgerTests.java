@@ -176,10 +176,7 @@ class ClusterLedgerTests {
 		assertThat(single(B).load()).isEmpty();
 	}
 
-	/**
-	 * Release 0fc4182 does not know forward entries. It refuses an {@code ORIGIN} above
-	 * 3, so the value 4 keeps it from mistaking a forward for a filter.
-	 */
+	/** Stored forwards have the {@code ORIGIN} 4, which no filter has. */
 	@Test
 	void forwardIsStoredWithAnOriginOfItsOwn() {
 		DataSource dataSource = TestDatabase.h2();

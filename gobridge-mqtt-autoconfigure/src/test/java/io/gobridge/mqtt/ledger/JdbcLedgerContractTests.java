@@ -145,7 +145,7 @@ abstract class JdbcLedgerContractTests extends SubscriptionLedgerContractTests {
 				.withMessageContaining("store/jdbc/migration");
 		}
 		finally {
-			TestDatabase.create(dataSource(), platform());
+			new JdbcTemplate(dataSource()).execute("ALTER TABLE GOBRIDGE_LEDGER ADD COLUMN PROTOCOL_LEVEL SMALLINT");
 		}
 		assertThat(entries(SESSION)).containsExactly(entry("a", 1));
 	}

@@ -121,7 +121,7 @@ final class Cluster implements AutoCloseable {
 		ChildProcess process = MeterApplication.describe(this.setup)
 			.properties("member=" + name, "spring.datasource.url=" + this.application.url(toApplication))
 			.mqtt("preset=replicated", "store.path=" + this.logs.resolve(name))
-			.mqtt(keys(toBroker, toInbox, engine))
+			.mqtt(keys(toBroker, toInbox))
 			.fork(engine.jvm().log(this.logs.resolve(name + ".log")));
 		ReplicaProcess replica = new ReplicaProcess(name,
 				Map.of(Server.BROKER, toBroker, Server.DATABASE, toApplication, Server.INBOX, toInbox), process);
@@ -129,7 +129,7 @@ final class Cluster implements AutoCloseable {
 		return replica;
 	}
 
-	private List<String> keys(Link toBroker, Link toInbox, EngineVersion engine) {
+	private List<String> keys(Link toBroker, Link toInbox) {
 		List<String> keys = new ArrayList<>(List.of("jdbc.initialize-schema=always", "publish.outbox.store=jdbc"));
 		if (this.inbox != this.application) {
 			keys.add("jdbc.url=" + this.inbox.url(toInbox));
@@ -159,7 +159,7 @@ final class Cluster implements AutoCloseable {
 				keys.add(route + "transaction-size=20");
 			}
 		}
-		if (this.setup.provided() && engine == EngineVersion.BUILD) {
+		if (this.setup.provided()) {
 			// Fewer than a route may have, so that its lanes wait for turns.
 			keys.add("max-busy-lanes=2");
 		}
