@@ -34,7 +34,8 @@ public final class MqttSchemaInitializer extends DataSourceScriptDatabaseInitial
 
 	private static final int VALIDATION_TIMEOUT_SECONDS = 5;
 
-	private final @Nullable DatabaseInitializationMode mode;
+	/** Guarded by the lock. */
+	private @Nullable DatabaseInitializationMode mode;
 
 	private final ReentrantLock lock = new ReentrantLock();
 
@@ -62,9 +63,8 @@ public final class MqttSchemaInitializer extends DataSourceScriptDatabaseInitial
 			return initialized;
 		}
 		catch (SQLException | CannotGetJdbcConnectionException ex) {
-			logger.warn(
-					"The database cannot be reached: {}. The tables of gobridge-mqtt will be created or checked once it can",
-					ex.getMessage());
+			logger.warn("The database cannot be reached: {}. The tables of gobridge-mqtt will be created "
+					+ "or checked once it can", ex.getMessage());
 			return false;
 		}
 		finally {
@@ -77,13 +77,15 @@ public final class MqttSchemaInitializer extends DataSourceScriptDatabaseInitial
 	 * @throws SQLException if the database cannot be reached
 	 */
 	private boolean migrateOrCheck() throws SQLException {
-		boolean migrates = this.mode == DatabaseInitializationMode.ALWAYS
-				|| (this.mode == DatabaseInitializationMode.EMBEDDED && isEmbeddedDatabase());
+		if (this.mode == DatabaseInitializationMode.EMBEDDED) {
+			// Decide once, since asking waits for a connection.
+			this.mode = isEmbeddedDatabase() ? DatabaseInitializationMode.ALWAYS : DatabaseInitializationMode.NEVER;
+		}
 		Connection connection = DataSourceUtils.getConnection(getDataSource());
 		try {
 			String product = Database.of(connection).name();
 			JdbcSchemaMigrator migrator = new JdbcSchemaMigrator(DatabaseDriver.fromProductName(product).getId());
-			if (!migrates) {
+			if (this.mode == DatabaseInitializationMode.NEVER) {
 				check(migrator.firstMissing(connection));
 				return false;
 			}
