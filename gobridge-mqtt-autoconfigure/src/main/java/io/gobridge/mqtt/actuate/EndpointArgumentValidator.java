@@ -198,8 +198,7 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 		}
 		if (value == null) {
 			// Some clients send null for a field that is not set. A nullable field
-			// accepts
-			// null, unless the request would then delete all dead letters.
+			// accepts null, unless the request would then delete all dead letters.
 			return (isNullable(name) && !deletesEverything(arguments)) ? null
 					: "is null; give it a value or leave it out";
 		}

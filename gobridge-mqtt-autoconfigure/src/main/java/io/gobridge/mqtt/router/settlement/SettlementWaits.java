@@ -17,11 +17,11 @@ import io.gobridge.mqtt.runtime.Backoff;
  * the result that a commit would bring. The acknowledgement itself still follows the
  * outcome of the transaction.
  * <p>
- * A handler may also wait indirectly, through Reactor or a latch, and handlers written
- * for earlier releases rely on that. An indirect wait only registers a callback on the
- * future, and so looks like any other callback. The two need different results: a wait
- * must end at once, whereas a plain callback must get the real result, which may be a
- * rollback. This class assumes a wait if the handler's thread is parked.
+ * A handler may also wait indirectly, through Reactor or a latch. An indirect wait only
+ * registers a callback on the future, and so looks like any other callback. The two need
+ * different results: a wait must end at once, whereas a plain callback must get the real
+ * result, which may be a rollback. This class assumes a wait if the handler's thread is
+ * parked.
  */
 final class SettlementWaits {
 

@@ -25,11 +25,9 @@ async function ask(path) {
 	}
 }
 
-/** During a deployment, a standby of an earlier version may answer, which describes itself. */
-function problemOf({ leaderProblem, state, leaderName }) {
+function problemOf({ leaderProblem }) {
 	// The page names the session, and tries again by itself.
-	return leaderProblem?.replace(/^Session '.*?': |\. Try again$/g, "")
-		?? ((state === "STANDBY" && leaderName) ? `the replica that answered knows only that ${leaderName} leads` : null);
+	return leaderProblem?.replace(/^Session '.*?': |\. Try again$/g, "");
 }
 
 /** What holds for every replica: the settings, without a state or a figure. */
