@@ -101,8 +101,8 @@ class DecoderFuzzTests {
 		catch (MalformedPacketException ex) {
 			refusal = ex;
 		}
-		// Only now, because the first exception of each kind links its message.
-		assertThat(allocated(packet)).isLessThanOrEqualTo(FIXED_COST + 4L * packet.length);
+		// The JVM may link or load a class during any one reading, so take the least.
+		assertThat(Math.min(allocated(packet), allocated(packet))).isLessThanOrEqualTo(FIXED_COST + 4L * packet.length);
 		for (Arrival arrival : reader.publishes) {
 			touch(arrival.delivery());
 		}
