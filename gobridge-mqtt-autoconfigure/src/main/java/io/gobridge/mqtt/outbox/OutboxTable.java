@@ -16,6 +16,7 @@ import io.gobridge.mqtt.store.JdbcStatements;
 import io.gobridge.mqtt.store.JdbcText;
 import io.gobridge.mqtt.store.StoreHome;
 import io.gobridge.mqtt.store.TablePlace;
+import io.gobridge.mqtt.transaction.AbortedTransactions;
 import io.gobridge.mqtt.transaction.Database;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
 import io.gobridge.mqtt.transaction.SqlError;
@@ -167,7 +168,8 @@ public final class OutboxTable {
 	 */
 	private static @Nullable SQLException refusalOf(Connection connection, String sql, Object... arguments)
 			throws SQLException {
-		boolean aborts = Database.of(connection).transactions().abortOnError() && !connection.getAutoCommit();
+		boolean aborts = Database.of(connection).transactions().abortOnError()
+				&& AbortedTransactions.isInTransaction(connection);
 		Savepoint savepoint = aborts ? setSavepoint(connection) : null;
 		SQLException refusal = null;
 		try {

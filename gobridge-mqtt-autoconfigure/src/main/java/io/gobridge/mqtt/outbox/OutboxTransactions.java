@@ -116,7 +116,7 @@ public final class OutboxTransactions {
 	private boolean commitAgain() {
 		try {
 			return this.transactions.<Boolean>withConnection((connection) -> {
-				if (!connection.getAutoCommit()) {
+				if (AbortedTransactions.isInTransaction(connection)) {
 					AbortedTransactions.failIfAborted(connection);
 					connection.commit();
 				}

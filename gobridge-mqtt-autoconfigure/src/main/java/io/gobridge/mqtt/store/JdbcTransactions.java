@@ -9,6 +9,7 @@ import java.util.function.Function;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.transaction.AbortedTransactions;
 import io.gobridge.mqtt.transaction.ApplicationTransaction;
 import io.gobridge.mqtt.transaction.Database;
 import io.gobridge.mqtt.transaction.TransactionTracker;
@@ -241,7 +242,8 @@ public final class JdbcTransactions {
 		// only under JTA.
 		ApplicationTransaction global = TransactionTracker.global();
 		try {
-			return (global != null && !this.<Boolean>withConnection(Connection::getAutoCommit)) ? global : null;
+			return (global != null && this.<Boolean>withConnection(AbortedTransactions::isInTransaction)) ? global
+					: null;
 		}
 		catch (SQLException ex) {
 			return global;

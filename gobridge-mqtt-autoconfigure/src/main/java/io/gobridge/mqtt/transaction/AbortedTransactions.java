@@ -24,6 +24,18 @@ public final class AbortedTransactions {
 	}
 
 	/**
+	 * Whether a connection's statements wait for a commit. PostgreSQL's driver keeps
+	 * reporting auto-commit within an XA transaction, so its state counts too.
+	 */
+	public static boolean isInTransaction(Connection connection) throws SQLException {
+		if (!connection.getAutoCommit()) {
+			return true;
+		}
+		String state = stateOf(connection);
+		return "OPEN".equals(state) || "FAILED".equals(state);
+	}
+
+	/**
 	 * Throws if the transaction of a connection is aborted.
 	 * @param connection a connection to any database
 	 * @throws SQLException if the transaction is aborted
