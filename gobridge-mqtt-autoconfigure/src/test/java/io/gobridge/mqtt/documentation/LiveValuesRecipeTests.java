@@ -58,8 +58,8 @@ class LiveValuesRecipeTests {
 				this.device.publish("sensors/roof/temperature", 1, "{\"celsius\": 21.5}");
 
 				await().untilAsserted(() -> {
-					assertThat(browsers).allSatisfy(
-							(lines) -> assertThat(lines).containsOnlyOnce("data:{\"site\":\"roof\",\"celsius\":21.5}"));
+					assertThat(browsers).allSatisfy((lines) -> assertThat(lines)
+						.containsOnlyOnce("data: {\"site\":\"roof\",\"celsius\":21.5}"));
 					assertThat(leader.bean(Readings.class).stored).containsOnlyOnce("unreadable",
 							"{\"celsius\": 21.5}");
 					assertThat(standby.bean(MeterRegistry.class)
