@@ -13,6 +13,7 @@
 	<artifactId>outside</artifactId>
 	<version>1</version>
 	<properties>
+		<java.version>25</java.version>
 		<gobridge-mqtt.version>0.1.0-SNAPSHOT</gobridge-mqtt.version>
 		<gobridge-mqtt.repository>file://${project.basedir}/../../target/staging</gobridge-mqtt.repository>
 	</properties>

@@ -77,10 +77,21 @@ class RequestReplyTests {
 
 	@Test
 	void aReplyReachesAWaitingHandlerAfterItsSendHasTimedOut() {
+		long rings = handledRings();
 		assertThat(this.mqtt.send(TestMessage.to("bell").payload("4"), Duration.ofMillis(200)).outcome())
 			.isEqualTo(Outcome.UNSETTLED);
 
 		assertThat(this.mqtt.send(replyTo("doors/4/state")).outcome()).isEqualTo(Outcome.HANDLED);
+		await().atMost(PATIENCE).until(() -> handledRings() == rings + 1);
+	}
+
+	private long handledRings() {
+		return this.routes.routes()
+			.stream()
+			.filter((route) -> route.id().equals("bell"))
+			.findFirst()
+			.orElseThrow()
+			.handled();
 	}
 
 	private MqttRouteResult assertAnswersHandler(String door) {
