@@ -8,6 +8,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import com.sun.management.ThreadMXBean;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.UserProperties;
@@ -18,9 +20,12 @@ import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttVersion;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -54,6 +59,8 @@ class DecoderFuzzTests {
 	private static final List<String> MQTT_3_1_1_ANSWERS = List.of("40 02 0001", "50 02 0001", "62 02 0002",
 			"70 02 0001", "90 05 0001 00 02 80", "b0 02 0003", "d0 00");
 
+	private final Logger codec = (Logger) LoggerFactory.getLogger(ServerDisconnect.class.getPackageName());
+
 	private final RandomPackets random = new RandomPackets(SEED);
 
 	private ProtocolVersion protocol = ProtocolVersion.MQTT_5;
@@ -65,6 +72,17 @@ class DecoderFuzzTests {
 	private int refused;
 
 	private int incomplete;
+
+	/** What a log line allocates depends on the test runner, and not on the decoder. */
+	@BeforeEach
+	void silenceTheCodec() {
+		this.codec.setLevel(Level.OFF);
+	}
+
+	@AfterEach
+	void restoreTheLog() {
+		this.codec.setLevel(null);
+	}
 
 	@ParameterizedTest
 	@EnumSource(ProtocolVersion.class)
@@ -101,8 +119,8 @@ class DecoderFuzzTests {
 		catch (MalformedPacketException ex) {
 			refusal = ex;
 		}
-		// The JVM may link or load a class during any one reading, so take the least.
-		assertThat(Math.min(allocated(packet), allocated(packet))).isLessThanOrEqualTo(FIXED_COST + 4L * packet.length);
+		// Only now, because the first exception of each kind links its message.
+		assertThat(allocated(packet)).isLessThanOrEqualTo(FIXED_COST + 4L * packet.length);
 		for (Arrival arrival : reader.publishes) {
 			touch(arrival.delivery());
 		}
