@@ -119,7 +119,10 @@ class ReplicaProcesses implements SmartLifecycle {
 			logger.debug("The kill of " + name + " has closed its output", ex);
 		}
 		logger.info(name + " has ended with exit code " + process.onExit().join().exitValue());
-		CompletableFuture.delayedExecutor(this.restartAfter.toMillis(), TimeUnit.MILLISECONDS)
+		// Not on the common pool: stop() holds the lock, and needs that pool for
+		// onExit().
+		CompletableFuture
+			.delayedExecutor(this.restartAfter.toMillis(), TimeUnit.MILLISECONDS, Thread::startVirtualThread)
 			.execute(() -> launch(name));
 	}
 

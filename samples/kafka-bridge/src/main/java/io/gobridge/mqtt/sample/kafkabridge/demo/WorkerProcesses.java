@@ -106,7 +106,10 @@ class WorkerProcesses implements SmartLifecycle {
 			logger.debug("The kill of " + name + " has closed its output", ex);
 		}
 		logger.info(name + " has ended with exit code " + process.onExit().join().exitValue());
-		CompletableFuture.delayedExecutor(RESTART_SECONDS, TimeUnit.SECONDS).execute(() -> launch(name));
+		// Not on the common pool: stop() holds the lock, and needs that pool for
+		// onExit().
+		CompletableFuture.delayedExecutor(RESTART_SECONDS, TimeUnit.SECONDS, Thread::startVirtualThread)
+			.execute(() -> launch(name));
 	}
 
 	/**
