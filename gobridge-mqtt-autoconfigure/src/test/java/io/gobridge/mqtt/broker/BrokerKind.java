@@ -26,6 +26,7 @@ import static io.gobridge.mqtt.broker.Difference.RESENDS_ON_A_TIMER;
 import static io.gobridge.mqtt.broker.Difference.REWRITES_DOTS;
 import static io.gobridge.mqtt.broker.Difference.SILENT_TAKE_OVER;
 import static io.gobridge.mqtt.broker.Difference.WILL_WAITS_FOR_THE_SESSION;
+import static io.gobridge.mqtt.broker.Difference.WITHHOLDS_RETAINED;
 
 /**
  * The brokers that the engine is tried on, each in a process of its own that keeps what
@@ -40,7 +41,7 @@ public enum BrokerKind {
 	HIVEMQ("HiveMQ CE 2025.5", 5, () -> true, HiveMqBroker::process, CONFIRMS_ANY_UNSUBSCRIBE),
 
 	ARTEMIS("Artemis 2.57.0", 5, () -> true, ArtemisBroker::process, COPY_FOR_EACH_FILTER, ALL_IDENTIFIERS_ON_EACH_COPY,
-			OUT_OF_ORDER, WILL_WAITS_FOR_THE_SESSION),
+			OUT_OF_ORDER, WILL_WAITS_FOR_THE_SESSION, WITHHOLDS_RETAINED),
 
 	EMQX("EMQX 5.8.6", 5, EmqxBroker::available, EmqxBroker::run),
 

@@ -66,6 +66,10 @@ public enum Difference {
 	HIDES_RETAIN("3.3.1.3", "sends retained messages without the RETAIN flag at QoS 1 and 2",
 			"nothing: `MqttDelivery.retained()` is `false`", null),
 
+	WITHHOLDS_RETAINED("3.3.1.3",
+			"does not send a message with the RETAIN flag to an existing subscription with a wildcard",
+			"nothing: the session does not get it", null),
+
 	EXCEEDS_RECEIVE_MAXIMUM("MQTT-3.3.4-9", "sends more unacknowledged messages than it may",
 			"the further messages wait [in memory, or at the broker](../delivery.md#bounds)",
 			"router.inbound.RouterTests#aResumedSessionIsAdmittedBeyondTheReceiveMaximum"),

@@ -366,6 +366,12 @@ class BrokerContractTests {
 				await().until(() -> !received.isEmpty());
 			}
 			this.peer.publishRetained("retained/x", 1, "new");
+			if (this.kind.has(Difference.WITHHOLDS_RETAINED)) {
+				this.peer.publish("retained/x", 1, "marker");
+				await().until(() -> received.contains("marker"));
+				assertThat(received).containsExactly("old (retained)", "marker");
+				return;
+			}
 			await().until(() -> received.contains("new"));
 			engine.session().reconnect().join();
 			engine.awaitActive();
