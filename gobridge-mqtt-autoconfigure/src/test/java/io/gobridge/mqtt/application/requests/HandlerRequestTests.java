@@ -153,17 +153,22 @@ class HandlerRequestTests {
 		}, "gobridge.mqtt.inbox.enabled=" + inbox);
 	}
 
-	@Test
-	void replyReachesAHandlerThatAReconnectWaitsFor() {
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void replyReachesAHandlerDuringAReconnect(boolean inbox) {
 		run((context) -> {
 			CompletableFuture<CompletableFuture<Void>> reconnect = new CompletableFuture<>();
 			this.beforeReply = () -> reconnect.complete(engine(context).session().reconnect());
 			route(context, "orders", "in/+", (delivery) -> ask(context, "default"));
 			send(1);
 			reconnect.join().join();
+			if (inbox) {
+				// The message is acknowledged, so the reconnect has not waited.
+				await().until(() -> this.replies.get() > 0);
+			}
 			assertThat(this.replies).hasValue(1);
 			assertThat(this.requests).hasValue(1);
-		});
+		}, "gobridge.mqtt.inbox.enabled=" + inbox);
 	}
 
 	private void run(Consumer<ApplicationContext> test, String... properties) {
