@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.application.inbox;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -26,6 +27,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.NestedExceptionUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
 /**
@@ -72,7 +74,11 @@ class InboxOfAnotherApplicationTests {
 	@Test
 	void inboxOfAnotherSessionIsImportedOnlyByTheNameOfItsOwner(CapturedOutput output) {
 		run("telemetry", "default", this::leaveBacklog);
-		run("audit", "other", (engine) -> assertThat(output).contains("holds 300 messages", "add 'telemetry/default'"));
+		run("audit", "other", (engine) -> {
+			assertThat(output).contains("holds 300 messages", "add 'telemetry/default'");
+			// A stop during the first CONNECT would leave an unknown history.
+			assertThatNoException().isThrownBy(() -> engine.session().awaitFirstConnection(Duration.ofSeconds(30)));
+		});
 		assertRefused(runner("audit", "other", "store.import-from=audit/default"), "application 'telemetry'");
 		assertRefused(runner("", "default"), "this is an application without a name");
 		run("audit", "other", this::handleBacklog, "store.import-from=telemetry/default");
