@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
+import io.gobridge.mqtt.message.DeliveryView;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.session.OutboundPublish;
@@ -15,7 +16,29 @@ import org.jspecify.annotations.Nullable;
 public record StoredDelivery(String topic, byte[] payload, int qos, boolean retained, boolean duplicate,
 		@Nullable String contentType, @Nullable String responseTopic, byte @Nullable [] correlationData,
 		@Nullable Duration messageExpiry, boolean payloadIsUtf8, UserProperties userProperties,
-		List<Integer> subscriptionIdentifiers, String session, Instant receivedAt) implements MqttDelivery {
+		List<Integer> subscriptionIdentifiers, String session, Instant receivedAt,
+		long replay) implements MqttDelivery {
+
+	/** The number of the replay of a message that is not being replayed. */
+	public static final long NO_REPLAY = 0;
+
+	/** Creates a message that is not being replayed. */
+	public StoredDelivery(String topic, byte[] payload, int qos, boolean retained, boolean duplicate,
+			@Nullable String contentType, @Nullable String responseTopic, byte @Nullable [] correlationData,
+			@Nullable Duration messageExpiry, boolean payloadIsUtf8, UserProperties userProperties,
+			List<Integer> subscriptionIdentifiers, String session, Instant receivedAt) {
+		this(topic, payload, qos, retained, duplicate, contentType, responseTopic, correlationData, messageExpiry,
+				payloadIsUtf8, userProperties, subscriptionIdentifiers, session, receivedAt, NO_REPLAY);
+	}
+
+	/** The number of the replay to which a delivery belongs, or {@link #NO_REPLAY}. */
+	public static long replayOf(MqttDelivery delivery) {
+		return switch (delivery) {
+			case StoredDelivery stored -> stored.replay;
+			case DeliveryView view -> replayOf(view.original());
+			default -> NO_REPLAY;
+		};
+	}
 
 	/**
 	 * Copies the content of a delivery instead of keeping the delivery, which may retain
@@ -25,7 +48,8 @@ public record StoredDelivery(String topic, byte[] payload, int qos, boolean reta
 		return new StoredDelivery(delivery.topic(), delivery.payload(), delivery.qos(), delivery.retained(),
 				delivery.duplicate(), delivery.contentType(), delivery.responseTopic(), delivery.correlationData(),
 				delivery.messageExpiry(), delivery.payloadIsUtf8(), delivery.userProperties(),
-				List.copyOf(delivery.subscriptionIdentifiers()), delivery.session(), delivery.receivedAt());
+				List.copyOf(delivery.subscriptionIdentifiers()), delivery.session(), delivery.receivedAt(),
+				replayOf(delivery));
 	}
 
 	/** Gives an outbound message the form of an inbound one, for its dead letter. */
@@ -41,38 +65,45 @@ public record StoredDelivery(String topic, byte[] payload, int qos, boolean reta
 	public StoredDelivery asDuplicate() {
 		return new StoredDelivery(this.topic, this.payload, this.qos, this.retained, true, this.contentType,
 				this.responseTopic, this.correlationData, this.messageExpiry, this.payloadIsUtf8, this.userProperties,
-				this.subscriptionIdentifiers, this.session, this.receivedAt);
+				this.subscriptionIdentifiers, this.session, this.receivedAt, this.replay);
+	}
+
+	/** The same message, delivered again by the replay with this number. */
+	public StoredDelivery replayedBy(long replay) {
+		return new StoredDelivery(this.topic, this.payload, this.qos, this.retained, true, this.contentType,
+				this.responseTopic, this.correlationData, this.messageExpiry, this.payloadIsUtf8, this.userProperties,
+				this.subscriptionIdentifiers, this.session, this.receivedAt, replay);
 	}
 
 	/** The same message, for every route that matches its topic. */
 	public StoredDelivery withoutIdentifiers() {
 		return new StoredDelivery(this.topic, this.payload, this.qos, this.retained, this.duplicate, this.contentType,
 				this.responseTopic, this.correlationData, this.messageExpiry, this.payloadIsUtf8, this.userProperties,
-				List.of(), this.session, this.receivedAt);
+				List.of(), this.session, this.receivedAt, this.replay);
 	}
 
 	StoredDelivery withPayload(byte[] payload) {
 		return new StoredDelivery(this.topic, payload, this.qos, this.retained, this.duplicate, this.contentType,
 				this.responseTopic, this.correlationData, this.messageExpiry, this.payloadIsUtf8, this.userProperties,
-				this.subscriptionIdentifiers, this.session, this.receivedAt);
+				this.subscriptionIdentifiers, this.session, this.receivedAt, this.replay);
 	}
 
 	StoredDelivery withCorrection(Correction correction) {
 		return new StoredDelivery(this.topic, correction.payload(), this.qos, this.retained, this.duplicate,
 				this.contentType, this.responseTopic, this.correlationData, this.messageExpiry, correction.utf8(),
-				this.userProperties, this.subscriptionIdentifiers, this.session, this.receivedAt);
+				this.userProperties, this.subscriptionIdentifiers, this.session, this.receivedAt, this.replay);
 	}
 
 	StoredDelivery withSession(String session) {
 		return new StoredDelivery(this.topic, this.payload, this.qos, this.retained, this.duplicate, this.contentType,
 				this.responseTopic, this.correlationData, this.messageExpiry, this.payloadIsUtf8, this.userProperties,
-				this.subscriptionIdentifiers, session, this.receivedAt);
+				this.subscriptionIdentifiers, session, this.receivedAt, this.replay);
 	}
 
 	StoredDelivery withoutProperties() {
 		return new StoredDelivery(this.topic, this.payload, this.qos, this.retained, this.duplicate, null, null, null,
 				this.messageExpiry, this.payloadIsUtf8, UserProperties.empty(), this.subscriptionIdentifiers,
-				this.session, this.receivedAt);
+				this.session, this.receivedAt, this.replay);
 	}
 
 	@Override
