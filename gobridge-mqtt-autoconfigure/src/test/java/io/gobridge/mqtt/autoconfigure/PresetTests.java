@@ -15,6 +15,7 @@ import io.gobridge.mqtt.engine.EngineSettings;
 import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.engine.OnLocked;
 import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.session.SessionMode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -101,6 +102,7 @@ class PresetTests {
 	@CsvSource(delimiter = '|', textBlock = """
 			inbox.min-qos           | 0    | preset=resilient
 			route.isolate-failures  | true | preset=resilient
+			inbox.retention         | 24h  | set it to 0 for this session
 			inbox.min-qos           | 2    | Set it to 0
 			inbox.min-qos           | -1   | Set it to 0
 			""")
@@ -109,6 +111,29 @@ class PresetTests {
 				() -> map(bind("preset=resilient", "inbox.enabled=false", key + "=" + value)));
 		assertThat(refused.key()).isEqualTo("gobridge.mqtt." + key);
 		assertThat(refused.action()).contains(remedy);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "resilient", "replicated" })
+	void aRetentionIsOffUnlessItIsSetAndPositive(String name) {
+		String preset = "preset=" + name;
+		assertThat(map(bind(preset)).router().inbox().retention()).isNull();
+		assertThat(map(bind(preset, "inbox.retention=0s")).router().inbox().retention()).isNull();
+		assertThat(map(bind(preset, "inbox.retention=24h")).router().inbox().retention()).hasHours(24);
+		MqttConfigurationException refused = catchThrowableOfType(MqttConfigurationException.class,
+				() -> map(bind(preset, "inbox.retention=-1h")));
+		assertThat(refused.key()).isEqualTo("gobridge.mqtt.inbox.retention");
+		assertThat(refused).hasMessageContaining("is negative");
+	}
+
+	@Test
+	void aNamedSessionInheritsTheRetentionAndCanSwitchItOff() {
+		MqttProperties properties = bind("inbox.retention=24h", "sessions.a.url=mqtt://localhost",
+				"sessions.b.preset=none", "sessions.b.inbox.retention=0s");
+		assertThat(InboxMapper.map(properties.connection("a"), SessionMode.PERSISTENT, false, 192).retention())
+			.hasHours(24);
+		assertThat(InboxMapper.map(properties.connection("b"), SessionMode.PERSISTENT, false, 192).retention())
+			.isNull();
 	}
 
 	@Test

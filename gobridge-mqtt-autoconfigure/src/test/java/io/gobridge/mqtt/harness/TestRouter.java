@@ -58,6 +58,8 @@ public final class TestRouter {
 
 	private RouterSettings.Inbox inbox = RouterSettings.Inbox.OFF;
 
+	private Duration retention;
+
 	private RouterSettings.Outages outages = RouterSettings.Outages.DEFAULT;
 
 	private Integer hourlyLimit;
@@ -167,6 +169,12 @@ public final class TestRouter {
 		return this;
 	}
 
+	/** Overrides the retention of the {@link #inbox}. */
+	public TestRouter retention(Duration retention) {
+		this.retention = retention;
+		return this;
+	}
+
 	public TestRouter outages(RouterSettings.Outages outages) {
 		this.outages = outages;
 		return this;
@@ -260,7 +268,8 @@ public final class TestRouter {
 	public RouterSettings settings() {
 		return new RouterSettings(this.session, this.durable, this.receiveMaximum, this.maxHeldBytes, this.ackOrder,
 				this.onFailure, this.grace, this.retry, this.maxRedeliveries, this.stuckAfter, false, null, this.memory,
-				this.inbox, this.outages, this.hourlyLimit);
+				(this.retention != null) ? this.inbox.withRetention(this.retention) : this.inbox, this.outages,
+				this.hourlyLimit);
 	}
 
 	/** For a test of one of the router's parts. */

@@ -32,7 +32,11 @@ record UsualDuration(@Nullable Duration byDefault, ChronoUnit unit) {
 		if (defaults.isReadableProperty(path) && defaults.getPropertyValue(path) instanceof Duration duration) {
 			return new UsualDuration(duration, unitOf(duration));
 		}
-		return new UsualDuration(null, key.equals("dead-letter.retention") ? ChronoUnit.DAYS : ChronoUnit.SECONDS);
+		return new UsualDuration(null, switch (key) {
+			case "dead-letter.retention" -> ChronoUnit.DAYS;
+			case "inbox.retention" -> ChronoUnit.HOURS;
+			default -> ChronoUnit.SECONDS;
+		});
 	}
 
 	/**

@@ -1,7 +1,11 @@
 package io.gobridge.mqtt.autoconfigure.properties;
 
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.boot.convert.DurationUnit;
 import org.springframework.util.unit.DataSize;
 
 /**
@@ -34,6 +38,13 @@ public final class InboxProperties {
 	 * session is DEGRADED; a full inbox acknowledges nothing until routes have made room.
 	 */
 	private DataSize maxSize = DataSize.ofGigabytes(1);
+
+	/**
+	 * How long after its arrival a handled message is kept for a replay, such as 24h, if
+	 * the inbox has room. Needs a unit. If not set or 0, none is kept.
+	 */
+	@DurationUnit(ChronoUnit.FOREVER)
+	private @Nullable Duration retention;
 
 	/**
 	 * Maximum number of messages from the inbox that a route has in memory. If not set,
@@ -83,6 +94,14 @@ public final class InboxProperties {
 
 	public void setMaxSize(DataSize maxSize) {
 		this.maxSize = maxSize;
+	}
+
+	public @Nullable Duration getRetention() {
+		return this.retention;
+	}
+
+	public void setRetention(@Nullable Duration retention) {
+		this.retention = retention;
 	}
 
 	public @Nullable Integer getRouteWindow() {

@@ -92,9 +92,12 @@ public record RouterSettings(String session, boolean durable, int receiveMaximum
 	 * @param routeWindow the window of each route, or {@code null} for the Receive
 	 * Maximum
 	 * @param failoverBuffer in bytes, or {@code null} for the default
+	 * @param retention how long after their arrival handled messages are kept for a
+	 * replay, or {@code null} if they are not kept. Zero becomes {@code null}
 	 */
 	public record Inbox(boolean enabled, long maxSize, boolean bypassed, int minQos, boolean isolateFailures,
-			boolean shared, @Nullable Integer routeWindow, @Nullable Long failoverBuffer) {
+			boolean shared, @Nullable Integer routeWindow, @Nullable Long failoverBuffer,
+			@Nullable Duration retention) {
 
 		private static final long LEAST_SIZE = 1L << 20;
 
@@ -111,6 +114,12 @@ public record RouterSettings(String session, boolean durable, int receiveMaximum
 		/** On a disk, with the window of the session. */
 		public Inbox(boolean enabled, long maxSize, boolean bypassed, int minQos, boolean isolateFailures) {
 			this(enabled, maxSize, bypassed, minQos, isolateFailures, false, null, null);
+		}
+
+		/** Without a retention. */
+		public Inbox(boolean enabled, long maxSize, boolean bypassed, int minQos, boolean isolateFailures,
+				boolean shared, @Nullable Integer routeWindow, @Nullable Long failoverBuffer) {
+			this(enabled, maxSize, bypassed, minQos, isolateFailures, shared, routeWindow, failoverBuffer, null);
 		}
 
 		/** No inbox. One that an earlier start has left is drained. */
@@ -131,6 +140,17 @@ public record RouterSettings(String session, boolean durable, int receiveMaximum
 				throw new InvalidSettingException("inbox.max-size", "is " + maxSize + " bytes",
 						"Set it to 1MB or more, with a unit, for example 1GB.");
 			}
+			if (retention != null && retention.isNegative()) {
+				throw new InvalidSettingException("inbox.retention", "is negative",
+						"Set it to a duration such as 24h, or to 0 to keep no handled messages.");
+			}
+			retention = Duration.ZERO.equals(retention) ? null : retention;
+		}
+
+		/** The same, with another retention. */
+		public Inbox withRetention(@Nullable Duration retention) {
+			return new Inbox(this.enabled, this.maxSize, this.bypassed, this.minQos, this.isolateFailures, this.shared,
+					this.routeWindow, this.failoverBuffer, retention);
 		}
 
 	}

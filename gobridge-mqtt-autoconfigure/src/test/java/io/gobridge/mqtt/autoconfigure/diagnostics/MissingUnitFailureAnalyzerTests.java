@@ -17,6 +17,7 @@ class MissingUnitFailureAnalyzerTests {
 	@CsvSource(delimiter = '|',
 			textBlock = """
 					dead-letter.retention                 | 30          | Write 30d for days.
+					inbox.retention                       | 24          | Write 24h for hours.
 					dead-letter.retention                 | 1000        | Write 1000d for days.
 					sessions.plant.dead-letter.retention  | ${UNSET:30} | Write 30d for days.
 					route.retry-later.max-interval        | 2           | Write 2h for hours. The default is 1h.

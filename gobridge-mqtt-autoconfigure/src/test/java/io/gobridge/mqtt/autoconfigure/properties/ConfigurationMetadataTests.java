@@ -154,6 +154,7 @@ class ConfigurationMetadataTests {
 		table.put("inbox.enabled", "true");
 		table.put("inbox.min-qos", "0");
 		table.put("inbox.store", "embedded");
+		table.put("inbox.retention", NONE);
 		table.put("inbox.route-window", NONE);
 		table.put("inbox.failover-buffer", NONE);
 		table.put("route.transaction-idle-timeout", "0s");
