@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
@@ -226,7 +227,7 @@ class MemberRuleTests {
 	/** Reads an object into each kind of class, in each format and at each depth. */
 	private static Map<String, Callable<Object>> ways(String json) {
 		Map<String, Callable<Object>> ways = new LinkedHashMap<>();
-		for (Class<?> type : List.of(Status.class, StatusBean.class)) {
+		for (Class<?> type : List.of(Status.class, StatusBean.class, MixedStatus.class)) {
 			String name = type.getSimpleName();
 			ways.put(name, () -> APPLICATION.convert(type, json));
 			ways.put(name + " in a batch", () -> Carrier.batch(APPLICATION, type, json));
@@ -275,6 +276,16 @@ class MemberRuleTests {
 		@Override
 		public String toString() {
 			return show(this.values);
+		}
+
+	}
+
+	/** Has a constructor parameter and setters, so it needs Jackson's own loop. */
+	static class MixedStatus extends StatusBean {
+
+		@JsonCreator
+		MixedStatus(@JsonProperty("time") String time) {
+			setTime(time);
 		}
 
 	}

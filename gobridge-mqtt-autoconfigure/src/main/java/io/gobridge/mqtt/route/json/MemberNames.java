@@ -18,6 +18,7 @@ import io.gobridge.mqtt.runtime.LogText;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.PropertyName;
 import tools.jackson.databind.deser.SettableBeanProperty;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
@@ -42,6 +43,9 @@ final class MemberNames {
 	/** Why the class cannot be read, if it is a tree of another JSON library. */
 	final @Nullable String foreignTree;
 
+	/** Reads the class without a wrapper around the parser, if that is possible. */
+	final @Nullable PlainObjectReader plain;
+
 	private final Class<?> type;
 
 	private final Map<String, Integer> exact;
@@ -57,8 +61,9 @@ final class MemberNames {
 	/** The annotation of another library that names a member, by that name. */
 	private final Map<String, String> foreign;
 
-	MemberNames(BeanDeserializerBase bean, BeanDescription description, DeserializationConfig config,
+	MemberNames(BeanDeserializerBase bean, BeanDescription description, DeserializationContext context,
 			Set<String> ignoredHere) {
+		DeserializationConfig config = context.getConfig();
 		this.type = description.getBeanClass();
 		this.takesAny = bean.hasAnySetter();
 		this.delegates = bean.getValueInstantiator().canCreateUsingDelegate();
@@ -77,6 +82,7 @@ final class MemberNames {
 					(ignored != null) ? ignored.findIgnoredForDeserialization().stream() : Stream.empty())
 			.forEach((name) -> this.exact.putIfAbsent(name, IGNORED));
 		ignoredHere.forEach((name) -> this.exact.put(name, IGNORED));
+		this.plain = ignoredHere.isEmpty() ? PlainObjectReader.of(bean, this.properties, context) : null;
 	}
 
 	private void add(String name, List<PropertyName> aliases) {

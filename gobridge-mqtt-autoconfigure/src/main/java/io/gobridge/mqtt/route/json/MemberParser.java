@@ -98,6 +98,28 @@ final class MemberParser extends JsonParserDelegate {
 		return look() ? currentNameMatch(matcher) : match;
 	}
 
+	/**
+	 * Moves to the next member or the end of the object.
+	 * @param properties matches the {@link MemberNames#properties}
+	 * @return the index of the property with exactly the member's name, or else negative
+	 */
+	int nextProperty(PropertyNameMatcher properties) {
+		int property = this.delegate.nextNameMatch(properties);
+		if (property >= 0) {
+			fill(property);
+		}
+		else if (property != PropertyNameMatcher.MATCH_END_OBJECT) {
+			look();
+		}
+		return property;
+	}
+
+	private void fill(int property) {
+		this.last = property;
+		this.filled[property] = true;
+		this.matched = true;
+	}
+
 	/** Looks at the current token, and returns whether it has been replaced. */
 	private boolean look() {
 		if (this.delegate.streamReadContext() != this.object || !this.delegate.hasToken(JsonToken.PROPERTY_NAME)
@@ -120,8 +142,7 @@ final class MemberParser extends JsonParserDelegate {
 			skip(member);
 		}
 		else if (property != MemberNames.IGNORED) {
-			this.filled[property] = true;
-			this.matched = true;
+			fill(property);
 		}
 		return false;
 	}

@@ -10,7 +10,6 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.BeanProperty;
-import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.bean.BeanDeserializer;
@@ -25,8 +24,6 @@ final class MemberRule extends DelegatingDeserializer {
 
 	private final BeanDescription description;
 
-	private final DeserializationConfig config;
-
 	/** The members that the referring property ignores. */
 	private final Set<String> ignored;
 
@@ -35,17 +32,14 @@ final class MemberRule extends DelegatingDeserializer {
 	 */
 	private @Nullable MemberNames names;
 
-	private MemberRule(ValueDeserializer<?> bean, BeanDescription description, DeserializationConfig config,
-			Set<String> ignored) {
+	private MemberRule(ValueDeserializer<?> bean, BeanDescription description, Set<String> ignored) {
 		super(bean);
 		this.ignored = ignored;
 		this.description = description;
-		this.config = config;
 	}
 
-	static ValueDeserializer<?> around(BeanDeserializerBase bean, BeanDescription description,
-			DeserializationConfig config) {
-		MemberRule rule = new MemberRule(bean, description, config, Set.of());
+	static ValueDeserializer<?> around(BeanDeserializerBase bean, BeanDescription description) {
+		MemberRule rule = new MemberRule(bean, description, Set.of());
 		return (ClassUtils.isInnerClass(description.getBeanClass()) && bean instanceof BeanDeserializer inner)
 				? new OfInnerClass(inner, rule) : rule;
 	}
@@ -56,8 +50,7 @@ final class MemberRule extends DelegatingDeserializer {
 	}
 
 	private ValueDeserializer<?> with(ValueDeserializer<?> bean, Set<String> ignored) {
-		return (bean instanceof BeanDeserializerBase) ? new MemberRule(bean, this.description, this.config, ignored)
-				: bean;
+		return (bean instanceof BeanDeserializerBase) ? new MemberRule(bean, this.description, ignored) : bean;
 	}
 
 	@Override
@@ -90,8 +83,7 @@ final class MemberRule extends DelegatingDeserializer {
 	private Object read(JsonParser parser, DeserializationContext context, @Nullable Object merged) {
 		MemberNames names = this.names;
 		if (names == null) {
-			names = new MemberNames((BeanDeserializerBase) this._delegatee, this.description, this.config,
-					this.ignored);
+			names = new MemberNames((BeanDeserializerBase) this._delegatee, this.description, context, this.ignored);
 			this.names = names;
 		}
 		JsonToken token = parser.currentToken();
@@ -103,6 +95,9 @@ final class MemberRule extends DelegatingDeserializer {
 						? new MemberParser(parser, context, names) : null;
 		JsonParser source = (members != null) ? members : parser;
 		try {
+			if (members != null && merged == null && names.plain != null && names.plain.suits(context)) {
+				return names.plain.read(members, context);
+			}
 			return (merged != null) ? super.deserialize(source, context, merged)
 					: this._delegatee.deserialize(source, context);
 		}
@@ -115,7 +110,6 @@ final class MemberRule extends DelegatingDeserializer {
 		finally {
 			RuleContext.findings(context).unmatched = (members != null && members.end()) ? names : null;
 		}
-
 	}
 
 	/**

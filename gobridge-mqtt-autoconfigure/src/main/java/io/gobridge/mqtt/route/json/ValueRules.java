@@ -100,7 +100,7 @@ final class ValueRules extends ValueDeserializerModifier {
 		Class<?> type = description.getBeanClass();
 		if (deserializer instanceof BeanDeserializerBase bean) {
 			IgnoredAnnotations.checkDeserializers(config, description.get());
-			return MemberRule.around(bean, description.get(), config);
+			return MemberRule.around(bean, description.get());
 		}
 		if (!isJacksons(deserializer)) {
 			return deserializer;
