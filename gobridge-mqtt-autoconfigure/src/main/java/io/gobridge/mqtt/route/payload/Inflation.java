@@ -1,9 +1,9 @@
 package io.gobridge.mqtt.route.payload;
 
+import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.Arrays;
 import java.util.zip.CRC32;
 import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
@@ -38,18 +38,17 @@ final class Inflation {
 
 	private final PayloadRemedies remedies;
 
-	private byte[] output;
+	private final CRC32 checksum = new CRC32();
+
+	private final byte[] chunk;
 
 	private int size;
 
-	/** Whether the bytes are only counted, since they have outgrown a small buffer. */
-	private boolean counting;
-
-	private Inflation(byte[] payload, int limit, PayloadRemedies remedies, long capacity) {
+	private Inflation(byte[] payload, int limit, PayloadRemedies remedies) {
 		this.input = ByteBuffer.wrap(payload).order(ByteOrder.LITTLE_ENDIAN);
 		this.limit = limit;
 		this.remedies = remedies;
-		this.output = new byte[capacity(capacity)];
+		this.chunk = new byte[Math.clamp(4L * payload.length, 64, 16 << 10)];
 	}
 
 	/**
@@ -58,29 +57,13 @@ final class Inflation {
 	 * @throws UnreadablePayloadException if it is damaged or too large
 	 */
 	static byte[] inflate(byte[] payload, ContentEncoding encoding, int limit, PayloadRemedies remedies) {
-		Inflation first = new Inflation(payload, limit, remedies, Math.min(4L * payload.length + 64, Overdraft.SMALL));
-		first.run(encoding);
-		if (!first.counting) {
-			return first.result();
+		Inflation inflation = new Inflation(payload, limit, remedies);
+		byte[] small = inflation.run(encoding == ContentEncoding.GZIP, inflation.chunk.length, Overdraft.SMALL);
+		if (inflation.size <= Overdraft.SMALL) {
+			return small;
 		}
-		first.output = new byte[0];
-		Overdraft.CONVERSIONS.hold((long) COPIES * first.size);
-		Inflation whole = new Inflation(payload, limit, remedies, first.size + 1L);
-		whole.run(encoding);
-		return whole.result();
-	}
-
-	private void run(ContentEncoding encoding) {
-		if (encoding == ContentEncoding.GZIP) {
-			gzip();
-		}
-		else {
-			deflate();
-		}
-	}
-
-	private byte[] result() {
-		return Arrays.copyOf(this.output, this.size);
+		Overdraft.CONVERSIONS.hold((long) COPIES * inflation.size);
+		return inflation.run(encoding == ContentEncoding.GZIP, inflation.size, inflation.size);
 	}
 
 	static boolean isGzip(byte[] payload) {
@@ -95,65 +78,76 @@ final class Inflation {
 	 * Whether the payload has a zlib header. Raw deflate data could only begin with such
 	 * bytes if it had non-zero padding bits, which encoders do not write.
 	 */
-	static boolean isZlib(byte[] payload) {
+	private static boolean isZlib(byte[] payload) {
 		return payload.length > 1 && (payload[0] & 0x8F) == METHOD_DEFLATE
 				&& ((payload[0] << 8) | (payload[1] & 0xFF)) % 31 == 0;
 	}
 
 	/**
-	 * Inflates all members of gzip data.
-	 * @throws UnreadablePayloadException if it is damaged or too large
+	 * Inflates all members of gzip data, or else zlib or raw deflate data.
+	 * @param kept the most bytes to keep. If there are more, the result is empty
 	 */
-	private void gzip() {
-		Inflater inflater = new Inflater(true);
+	private byte[] run(boolean gzip, int capacity, int kept) {
+		byte[] payload = this.input.rewind().array();
+		if (!gzip && isGzip(payload)) {
+			throw new UnreadablePayloadException(
+					"The payload is compressed with gzip, not deflate. " + this.remedies.compressed("gzip"));
+		}
+		boolean raw = !gzip && !isZlib(payload);
+		ByteArrayOutputStream output = new ByteArrayOutputStream(capacity);
+		Inflater inflater = new Inflater(gzip || raw);
+		this.size = 0;
 		try {
 			do {
-				skipHeader();
-				int start = this.size;
-				inflater.reset();
-				inflate(inflater);
-				checkTrailer(start);
+				inflateMember(inflater, gzip, output, kept);
 			}
-			while (isGzip(this.input.array(), this.input.position()));
-			finish(true);
+			while (gzip && isGzip(payload, this.input.position()));
+			// Firmware in C may send the unused rest of its buffer. But raw deflate has
+			// no checksum, and uncompressed text with a NUL may inflate by chance.
+			while (this.input.hasRemaining()) {
+				check(this.input.get() == 0 && !raw, "other bytes follow its end");
+			}
+			return (this.size <= kept) ? output.toByteArray() : new byte[0];
 		}
 		catch (BufferUnderflowException ex) {
-			throw cutOff("gzip", "");
+			throw damaged(gzip, raw, "cut off after " + payload.length + " bytes",
+					"finish its stream and send all of it");
 		}
 		catch (DataFormatException ex) {
-			throw corrupt("gzip", ex, "");
+			// The messages of zlib never quote the payload.
+			throw damaged(gzip, raw, "corrupt (" + ex.getMessage() + ")",
+					"send it unchanged, as bytes and not as text");
 		}
 		finally {
 			inflater.end();
 		}
 	}
 
-	/**
-	 * Inflates zlib or raw deflate data.
-	 * @throws UnreadablePayloadException if it is damaged or too large
-	 */
-	private void deflate() {
-		if (isGzip(this.input.array())) {
-			throw new UnreadablePayloadException(
-					"The payload is compressed with gzip, not deflate. " + this.remedies.compressed("gzip"));
+	private void inflateMember(Inflater inflater, boolean gzip, ByteArrayOutputStream output, int kept)
+			throws DataFormatException {
+		if (gzip) {
+			skipHeader();
 		}
-		boolean zlib = isZlib(this.input.array());
-		String otherwise = zlib ? "" : ", or the payload is not compressed. " + this.remedies.notCompressed();
-		Inflater inflater = new Inflater(!zlib);
-		try {
-			inflate(inflater);
-			// Allow trailing NUL bytes only for zlib. Raw deflate has no checksum, and
-			// uncompressed text with a NUL may inflate by chance.
-			finish(zlib);
+		this.checksum.reset();
+		inflater.reset();
+		inflater.setInput(this.input);
+		while (!inflater.finished()) {
+			int inflated = inflater.inflate(this.chunk);
+			this.size += inflated;
+			if (this.size > this.limit) {
+				throw new UnreadablePayloadException(
+						"The payload inflates to more than " + this.limit + " bytes. " + this.remedies.tooLarge());
+			}
+			check(!inflater.needsDictionary(), "needs a preset dictionary");
+			if (inflated == 0 && !inflater.finished() && inflater.needsInput()) {
+				throw new BufferUnderflowException();
+			}
+			this.checksum.update(this.chunk, 0, inflated);
+			output.write(this.chunk, 0, (this.size <= kept) ? inflated : 0);
 		}
-		catch (BufferUnderflowException ex) {
-			throw cutOff("deflate", otherwise);
-		}
-		catch (DataFormatException ex) {
-			throw corrupt("deflate", ex, otherwise);
-		}
-		finally {
-			inflater.end();
+		if (gzip) {
+			check(this.input.getInt() == (int) this.checksum.getValue(), "wrong checksum");
+			check(this.input.getInt() == inflater.getBytesWritten(), "wrong length");
 		}
 	}
 
@@ -161,9 +155,7 @@ final class Inflation {
 		skip(2);
 		int method = this.input.get();
 		int flags = this.input.get();
-		if (method != METHOD_DEFLATE || (flags & FLAGS_RESERVED) != 0) {
-			throw new DataFormatException("invalid header");
-		}
+		check(method == METHOD_DEFLATE && (flags & FLAGS_RESERVED) == 0, "invalid header");
 		// Skip the header's modification time, compression level and operating system.
 		skip(6);
 		if ((flags & FLAG_EXTRA) != 0) {
@@ -176,85 +168,19 @@ final class Inflation {
 	}
 
 	private void skip(int bytes) {
-		if (bytes > this.input.remaining()) {
-			throw new BufferUnderflowException();
-		}
-		this.input.position(this.input.position() + bytes);
+		this.input.get(new byte[bytes]);
 	}
 
-	private void inflate(Inflater inflater) throws DataFormatException {
-		inflater.setInput(this.input);
-		while (!inflater.finished()) {
-			if (this.size == this.output.length && !this.counting) {
-				this.counting = this.size >= Overdraft.SMALL;
-				if (!this.counting) {
-					this.output = Arrays.copyOf(this.output, capacity(Math.min(2L * this.size, Overdraft.SMALL)));
-				}
-			}
-			int from = this.counting ? 0 : this.size;
-			int inflated = inflater.inflate(this.output, from, this.output.length - from);
-			this.size += inflated;
-			if (this.size > this.limit) {
-				throw new UnreadablePayloadException(
-						"The payload inflates to more than " + this.limit + " bytes. " + this.remedies.tooLarge());
-			}
-			if (inflater.needsDictionary()) {
-				throw new DataFormatException("needs a preset dictionary");
-			}
-			if (inflated == 0 && !inflater.finished() && inflater.needsInput()) {
-				throw new BufferUnderflowException();
-			}
+	private static void check(boolean valid, String fault) throws DataFormatException {
+		if (!valid) {
+			throw new DataFormatException(fault);
 		}
 	}
 
-	/**
-	 * Caps the buffer size at one byte above the limit, which is enough to detect that
-	 * the limit is exceeded.
-	 */
-	private int capacity(long wanted) {
-		return (int) Math.min(wanted, this.limit + 1L);
-	}
-
-	private void checkTrailer(int start) throws DataFormatException {
-		CRC32 checksum = new CRC32();
-		if (!this.counting) {
-			checksum.update(this.output, start, this.size - start);
-		}
-		if (this.input.getInt() != (int) checksum.getValue() && !this.counting) {
-			throw new DataFormatException("wrong checksum");
-		}
-		if (this.input.getInt() != this.size - start) {
-			throw new DataFormatException("wrong length");
-		}
-	}
-
-	/**
-	 * Checks that no input is left.
-	 * @param padded whether trailing NUL bytes are allowed, since firmware in C may send
-	 * the unused rest of its buffer
-	 */
-	private void finish(boolean padded) throws DataFormatException {
-		while (this.input.hasRemaining()) {
-			if (this.input.get() != 0 || !padded) {
-				throw new DataFormatException("other bytes follow its end");
-			}
-		}
-	}
-
-	private UnreadablePayloadException cutOff(String method, String otherwise) {
-		return new UnreadablePayloadException("The " + method + " data is cut off after " + this.input.limit()
-				+ " bytes"
-				+ (otherwise.isEmpty() ? ". The publisher has to finish its stream and send all of it" : otherwise));
-	}
-
-	/**
-	 * Creates the failure for corrupt data. The cause's message is safe to include, since
-	 * zlib's messages never quote the payload.
-	 */
-	private static UnreadablePayloadException corrupt(String method, DataFormatException cause, String otherwise) {
-		return new UnreadablePayloadException(
-				"The " + method + " data is corrupt (" + cause.getMessage() + ")" + (otherwise.isEmpty()
-						? ". The publisher has to send it unchanged, as bytes and not as text" : otherwise));
+	private UnreadablePayloadException damaged(boolean gzip, boolean raw, String fault, String remedy) {
+		return new UnreadablePayloadException("The " + (gzip ? "gzip" : "deflate") + " data is " + fault
+				+ (raw ? ", or the payload is not compressed. " + this.remedies.notCompressed()
+						: ". The publisher has to " + remedy));
 	}
 
 }
