@@ -7,6 +7,8 @@ import java.util.Arrays;
 import java.util.List;
 
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.message.Replayable;
+import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.store.FieldReader;
 import io.gobridge.mqtt.store.FieldWriter;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The stored form of a dead letter, in three parts: metadata, properties and payload. The
  * first two begin with a version. The causes follow the properties, where earlier
- * versions do not read and no listing does. Internal.
+ * versions do not read and no listing does. The number of a replay follows the causes in
+ * the same way. Internal.
  */
 public final class DeadLetterCodec {
 
@@ -28,6 +31,9 @@ public final class DeadLetterCodec {
 
 	/** The version of the causes, which may follow the properties. */
 	private static final int CAUSES = 1;
+
+	/** The version of a replay's number, which may follow the causes. */
+	private static final int REPLAY = 1;
 
 	private DeadLetterCodec() {
 	}
@@ -138,9 +144,15 @@ public final class DeadLetterCodec {
 			.writeLong((expiry != null) ? expiry.toMillis() : -1)
 			.writeInt(delivery.subscriptionIdentifiers().size());
 		delivery.subscriptionIdentifiers().forEach(output::writeInt);
-		return output.writeUserProperties(delivery.userProperties())
-			.writeRest(causes(deadLetter.causes()))
-			.toByteArray();
+		output.writeUserProperties(delivery.userProperties()).writeRest(causes(deadLetter.causes()));
+		if (Replayable.isReplayed(delivery)) {
+			if (deadLetter.causes().isEmpty()) {
+				// Earlier versions take whatever follows the properties for the causes.
+				output.writeByte(CAUSES).writeInt(0);
+			}
+			output.writeByte(REPLAY).writeLong(Replayable.replayOf(delivery));
+		}
+		return output.toByteArray();
 	}
 
 	/** No bytes for no causes. */
@@ -160,11 +172,7 @@ public final class DeadLetterCodec {
 		return output.toByteArray();
 	}
 
-	/** The causes behind the properties, unless their version is unknown. */
 	private static List<DeadLetterCause> causes(FieldReader input) {
-		if (!input.hasRemaining() || input.readByte() != CAUSES) {
-			return List.of();
-		}
 		List<DeadLetterCause> causes = new ArrayList<>();
 		for (int count = input.readInt(); count > 0; count--) {
 			String exceptionClass = input.readText();
@@ -192,12 +200,21 @@ public final class DeadLetterCodec {
 		for (int count = input.readInt(); count > 0; count--) {
 			identifiers.add(input.readInt());
 		}
+		UserProperties userProperties = input.readUserProperties();
+		boolean caused = follows(input, CAUSES);
+		List<DeadLetterCause> causes = caused ? causes(input) : List.of();
+		long replay = (caused && follows(input, REPLAY)) ? input.readLong() : Replayable.NO_REPLAY;
 		return new DeadLetter(metadata,
 				new StoredDelivery(metadata.topic(), payload, metadata.qos(), metadata.retained(), duplicate,
 						contentType, responseTopic, correlationData, (expiry >= 0) ? Duration.ofMillis(expiry) : null,
-						utf8, input.readUserProperties(), List.copyOf(identifiers), metadata.session(),
-						metadata.receivedAt()),
-				causes(input));
+						utf8, userProperties, List.copyOf(identifiers), metadata.session(), metadata.receivedAt(),
+						replay),
+				causes);
+	}
+
+	/** Whether an optional part follows, and has a version that is known. */
+	private static boolean follows(FieldReader input, int version) {
+		return input.hasRemaining() && input.readByte() == version;
 	}
 
 	private static FieldReader open(byte[] bytes, int newest) {

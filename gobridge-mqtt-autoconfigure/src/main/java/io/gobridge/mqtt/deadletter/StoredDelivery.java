@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-import io.gobridge.mqtt.message.DeliveryView;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.message.Replayable;
 import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.session.OutboundPublish;
 import org.jspecify.annotations.Nullable;
@@ -17,10 +17,7 @@ public record StoredDelivery(String topic, byte[] payload, int qos, boolean reta
 		@Nullable String contentType, @Nullable String responseTopic, byte @Nullable [] correlationData,
 		@Nullable Duration messageExpiry, boolean payloadIsUtf8, UserProperties userProperties,
 		List<Integer> subscriptionIdentifiers, String session, Instant receivedAt,
-		long replay) implements MqttDelivery {
-
-	/** The number of the replay of a message that is not being replayed. */
-	public static final long NO_REPLAY = 0;
+		long replay) implements MqttDelivery, Replayable {
 
 	/** Creates a message that is not being replayed. */
 	public StoredDelivery(String topic, byte[] payload, int qos, boolean retained, boolean duplicate,
@@ -29,15 +26,6 @@ public record StoredDelivery(String topic, byte[] payload, int qos, boolean reta
 			List<Integer> subscriptionIdentifiers, String session, Instant receivedAt) {
 		this(topic, payload, qos, retained, duplicate, contentType, responseTopic, correlationData, messageExpiry,
 				payloadIsUtf8, userProperties, subscriptionIdentifiers, session, receivedAt, NO_REPLAY);
-	}
-
-	/** The number of the replay to which a delivery belongs, or {@link #NO_REPLAY}. */
-	public static long replayOf(MqttDelivery delivery) {
-		return switch (delivery) {
-			case StoredDelivery stored -> stored.replay;
-			case DeliveryView view -> replayOf(view.original());
-			default -> NO_REPLAY;
-		};
 	}
 
 	/**
@@ -49,7 +37,7 @@ public record StoredDelivery(String topic, byte[] payload, int qos, boolean reta
 				delivery.duplicate(), delivery.contentType(), delivery.responseTopic(), delivery.correlationData(),
 				delivery.messageExpiry(), delivery.payloadIsUtf8(), delivery.userProperties(),
 				List.copyOf(delivery.subscriptionIdentifiers()), delivery.session(), delivery.receivedAt(),
-				replayOf(delivery));
+				Replayable.replayOf(delivery));
 	}
 
 	/** Gives an outbound message the form of an inbound one, for its dead letter. */

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.message.Replayable;
 import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.publish.MqttPublishException;
@@ -131,7 +132,7 @@ public final class TopicDeadLetterStore implements DeadLetterStore {
 			// the outbox.
 			.durable(false)
 			.contentType(delivery.contentType())
-			.responseTopic(delivery.responseTopic())
+			.responseTopic(Replayable.isReplayed(delivery) ? null : delivery.responseTopic())
 			.correlationData(delivery.correlationData())
 			.payloadIsUtf8(delivery.payloadIsUtf8())
 			.userProperties(userProperties(deadLetter))

@@ -64,8 +64,9 @@ final class DeliveryHeaders {
 		if (delivery.contentType() != null) {
 			headers.put(MessageHeaders.CONTENT_TYPE, delivery.contentType());
 		}
-		if (delivery.responseTopic() != null) {
-			headers.put(MqttHeaders.RESPONSE_TOPIC, delivery.responseTopic());
+		String responseTopic = ReplayedRequests.responseTopic(delivery);
+		if (responseTopic != null) {
+			headers.put(MqttHeaders.RESPONSE_TOPIC, responseTopic);
 		}
 		byte[] correlationData = delivery.correlationData();
 		if (correlationData != null) {

@@ -53,9 +53,10 @@ public final class CallDelivery implements DeliveryView {
 
 	@Override
 	public @Nullable String responseTopic() {
-		// A stored message may still have an empty one.
+		// A stored message may still have an empty one. A replayed request has none, so
+		// that no handler answers it again.
 		String topic = this.original.responseTopic();
-		return (topic != null && !topic.isEmpty()) ? topic : null;
+		return (topic != null && !topic.isEmpty() && !Replayable.isReplayed(this.original)) ? topic : null;
 	}
 
 	@Override

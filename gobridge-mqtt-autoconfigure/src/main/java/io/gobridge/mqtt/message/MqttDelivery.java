@@ -51,7 +51,8 @@ public interface MqttDelivery {
 	@Nullable String contentType();
 
 	/**
-	 * The response topic property.
+	 * The response topic property. A handler gets none with a replayed message, so that a
+	 * request is not answered twice.
 	 * @return the response topic, or {@code null} if there is none or it is empty
 	 */
 	@Nullable String responseTopic();

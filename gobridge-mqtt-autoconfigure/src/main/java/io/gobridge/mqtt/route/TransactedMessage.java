@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.route;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -10,6 +11,7 @@ import java.util.function.Supplier;
 
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.message.Replayable;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.route.key.KeyExpression;
 import io.gobridge.mqtt.route.key.MessageKeys;
@@ -33,6 +35,8 @@ public final class TransactedMessage {
 
 	private final MessageKeys.@Nullable Key key;
 
+	private final long replay;
+
 	/**
 	 * Converts a message. Needs no database.
 	 * @param expression computes the message's key, or is {@code null} if the route does
@@ -44,6 +48,7 @@ public final class TransactedMessage {
 		HandlerInvocation invocation = new HandlerInvocation(delivery, this.early, route);
 		this.input = handler.prepare(invocation);
 		this.key = (expression != null) ? key(expression, invocation, this.input) : null;
+		this.replay = (expression != null) ? Replayable.replayOf(delivery) : Replayable.NO_REPLAY;
 	}
 
 	/**
@@ -62,8 +67,18 @@ public final class TransactedMessage {
 		return this.input;
 	}
 
-	MessageKeys.Key key() {
-		return Objects.requireNonNull(this.key);
+	/**
+	 * Adds the keys to record for this message, beginning with the one that decides
+	 * whether it is new. For a replayed message, that is the key of its replay. Its plain
+	 * key is recorded too, so that a device's later copy is a duplicate even if the route
+	 * has never handled the original.
+	 */
+	void addKeys(List<MessageKeys.Key> keys) {
+		MessageKeys.Key plain = Objects.requireNonNull(this.key);
+		if (this.replay != Replayable.NO_REPLAY) {
+			keys.add(plain.inReplay(this.replay));
+		}
+		keys.add(plain);
 	}
 
 	/**

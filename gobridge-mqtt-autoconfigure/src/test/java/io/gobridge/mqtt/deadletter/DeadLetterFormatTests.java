@@ -1,17 +1,26 @@
 package io.gobridge.mqtt.deadletter;
 
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 
+import io.gobridge.mqtt.message.Replayable;
 import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.store.EmbeddedStore;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.core.io.ClassPathResource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -87,6 +96,36 @@ class DeadLetterFormatTests {
 		assertThat(DeadLetterCodec.deadLetter(BARE.metadata(), bytes(properties + "02 ff"), new byte[0]))
 			.usingRecursiveComparison()
 			.isEqualTo(BARE);
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void theNumberOfAReplayFollowsTheCauses(boolean caused) throws IOException {
+		byte[] stored = bytes(new ClassPathResource(
+				"released-data/replayed-letter-1/" + (caused ? "with" : "without") + "-causes.hex")
+			.getContentAsString(StandardCharsets.US_ASCII));
+		DeadLetter replayed = new DeadLetter(BARE.metadata(), StoredDelivery.of(BARE.delivery()).replayedBy(0x506),
+				caused ? List.of(new DeadLetterCause("F", null, List.of(), 0, false)) : List.of());
+		assertThat(DeadLetterCodec.encode(replayed)).isEqualTo(stored);
+		assertThat(DeadLetterCodec.decode("id", stored)).usingRecursiveComparison().isEqualTo(replayed);
+
+		stored[stored.length - 1 - Long.BYTES] = 2;
+		assertThat(Replayable.isReplayed(DeadLetterCodec.decode("id", stored).delivery())).as("a later version")
+			.isFalse();
+	}
+
+	@Test
+	void theNumberOfAReplayOutlastsEveryChangeOfItsDeadLetter() {
+		DeadLetter letter = DeadLetter
+			.of(StoredDelivery.of(DeadLetterFixture.full()).replayedBy(7), DeadLetterCode.REJECTED, FAILED)
+			.build()
+			.reassign("other", "route")
+			.corrected(new Correction(new byte[1000], false))
+			.failedAgain(DeadLetterCode.HANDLER_FAILED, new IllegalStateException("x".repeat(1000)), null, FAILED);
+		assertThat(Stream.iterate(letter, Objects::nonNull, DeadLetter::smaller)).hasSizeGreaterThan(3)
+			.extracting((each) -> DeadLetterCodec.decode("id", DeadLetterCodec.encode(each)).delivery())
+			.extracting(Replayable::replayOf)
+			.containsOnly(7L);
 	}
 
 	@Test

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.message.Replayable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +62,17 @@ abstract class DeadLetterStoreContractTests {
 		assertThat(found.delivery().receivedAt()).isEqualTo(delivery.receivedAt().truncatedTo(ChronoUnit.MILLIS));
 		assertThat(found.metadata().payloadSize()).isEqualTo(5);
 		assertThat(found.causes()).isNotEmpty().isEqualTo(letter.causes());
+	}
+
+	@Test
+	void aReplayedMessageKeepsTheNumberOfItsReplay() {
+		DeadLetter letter = DeadLetter
+			.of(StoredDelivery.of(DeadLetterFixture.full()).replayedBy(7), DeadLetterCode.REJECTED,
+					DeadLetterFixture.RECEIVED)
+			.build();
+		this.store.write(letter).join();
+		this.store = reopen();
+		assertThat(Replayable.replayOf(this.store.find(letter.id()).orElseThrow().delivery())).isEqualTo(7);
 	}
 
 	@Test

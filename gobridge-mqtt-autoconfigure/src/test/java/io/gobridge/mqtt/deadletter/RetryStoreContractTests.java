@@ -7,6 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.message.Replayable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -66,6 +68,14 @@ abstract class RetryStoreContractTests {
 			assertThat(taken.message().causes()).hasSize(2).isEqualTo(message.causes());
 			assertThat(taken.retries()).isZero();
 		});
+	}
+
+	@Test
+	void aReplayedMessageKeepsTheNumberOfItsReplay() {
+		MqttDelivery replayed = StoredDelivery.of(DeadLetterFixture.full()).replayedBy(7);
+		this.store.add(DeadLetter.of(replayed, DeadLetterCode.HANDLER_FAILED, DUE).route("r").build(), DUE).join();
+		this.store = reopen("one");
+		assertThat(Replayable.replayOf(take(DUE).getFirst().message().delivery())).isEqualTo(7);
 	}
 
 	@Test

@@ -70,6 +70,16 @@ class TopicDeadLetterStoreTests {
 	}
 
 	@Test
+	void aReplayedRequestAsksForNoAnswer() {
+		this.store.write(
+				DeadLetter
+					.of(StoredDelivery.of(DeadLetterFixture.full()).replayedBy(7), DeadLetterCode.HANDLER_FAILED,
+							DeadLetterFixture.RECEIVED)
+					.build());
+		assertThat(this.operations.options.responseTopic()).isNull();
+	}
+
+	@Test
 	void aMessageThatNobodyIsSubscribedToWouldBeGone() {
 		CompletableFuture<Void> write = this.store.write(DeadLetterFixture.letter(1));
 		this.operations.answer.complete(new PublishResult("dead-letter/client", 1, 0x10, null));

@@ -60,6 +60,23 @@ public interface MessageKeys {
 	 */
 	record Key(byte[] value, byte[] payload, int series, String text, List<Alias> aliases) {
 
+		/** The number of the stored format of a replay's keys. */
+		private static final byte REPLAY_FORM = 4;
+
+		/**
+		 * Returns the key that this message has in one replay. It has the same series and
+		 * text, so that it is sorted next to this key.
+		 * @param replay the number of the replay
+		 * @return a key that differs from this one, and from that of any other replay
+		 */
+		public Key inReplay(long replay) {
+			byte[] mark = ByteBuffer.allocate(1 + Long.BYTES).put(REPLAY_FORM).putLong(replay).array();
+			return new Key(digest(mark, this.value), this.payload, this.series, this.text,
+					this.aliases.stream()
+						.map((alias) -> new Alias(digest(mark, alias.value), alias.series, alias.text, alias.ambiguous))
+						.toList());
+		}
+
 		/**
 		 * Computes the SHA-256 digest of fields. Each field is prefixed with its length,
 		 * so that "ab", "c" differs from "a", "bc". This is a stored format: after a
