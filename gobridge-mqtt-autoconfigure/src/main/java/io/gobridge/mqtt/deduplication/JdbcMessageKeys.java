@@ -141,13 +141,14 @@ final class JdbcMessageKeys implements MessageKeys {
 		List<Alias> names = new ArrayList<>();
 		names.add(new Alias(key.value(), key.series(), key.text(), false));
 		names.addAll(key.aliases());
+		StoredKey plain = (key.plain() != null) ? candidates(key.plain(), List.of(this.kind)).getFirst() : null;
 		List<StoredKey> candidates = new ArrayList<>();
 		for (Alias name : names) {
 			byte[] digest = Key.digest(this.application, name.value());
 			for (DeduplicationKeys kind : kinds) {
 				byte[] value = (kind == DeduplicationKeys.SORTED)
 						? this.sorted.key(digest, name.series(), KeyNumbers.in(name.text())) : digest;
-				candidates.add(new StoredKey(value, key.payload(), kind, name.ambiguous()));
+				candidates.add(new StoredKey(value, key.payload(), kind, name.ambiguous(), plain));
 			}
 		}
 		return candidates;

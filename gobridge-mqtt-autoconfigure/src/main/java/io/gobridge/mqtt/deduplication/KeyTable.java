@@ -3,10 +3,12 @@ package io.gobridge.mqtt.deduplication;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.SQLTransactionRollbackException;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -118,6 +120,22 @@ final class KeyTable {
 				.sum();
 			case ROW_BY_ROW -> keys.stream().mapToInt((key) -> insertOne(key, claim, expiresAt)).sum();
 		};
+	}
+
+	/**
+	 * Inserts the plain keys of those messages that are replayed, unless they are known.
+	 * Their claim is final at once, since the keys of the replay decide about a retry.
+	 */
+	void insertPlain(List<StoredKey> keys, long expiresAt) {
+		Map<byte[], StoredKey> distinct = new TreeMap<>(Arrays::compareUnsigned);
+		for (StoredKey key : keys) {
+			if (key.plain() != null) {
+				distinct.putIfAbsent(key.plain().value(), key.plain());
+			}
+		}
+		if (!distinct.isEmpty()) {
+			insert(List.copyOf(distinct.values()), KeyClaims.newFinal(), expiresAt);
+		}
 	}
 
 	private int insertUnlessKnown(List<StoredKey> keys, long claim, long expiresAt, String where) {

@@ -42,6 +42,9 @@ record LateKeys(KeyTable table, List<StoredKey> keys, List<Verdict> verdicts) {
 			else {
 				verdicts.add(key.isRecordedIn(rows) ? Verdict.DUPLICATE : Verdict.REUSED);
 			}
+			if (key.plain() != null) {
+				rows.putIfAbsent(ByteBuffer.wrap(key.plain().value()), new KeyTable.Row(key.payload(), 0));
+			}
 		}
 		return new LateKeys(table, keys, verdicts);
 	}
@@ -64,6 +67,7 @@ record LateKeys(KeyTable table, List<StoredKey> keys, List<Verdict> verdicts) {
 		}
 		else {
 			this.table.census().strays().sample(TransactionTracker.current(), fresh.get(0).value(), expiresAt);
+			this.table.insertPlain(fresh, expiresAt);
 		}
 	}
 

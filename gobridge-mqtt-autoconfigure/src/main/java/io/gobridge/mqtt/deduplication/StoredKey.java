@@ -6,6 +6,7 @@ import java.util.Map;
 
 import io.gobridge.mqtt.route.DeduplicationKeys;
 import io.gobridge.mqtt.route.key.MessageKeys;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A de-duplication key in the form in which the table stores it.
@@ -15,8 +16,9 @@ import io.gobridge.mqtt.route.key.MessageKeys;
  * @param kind the format of the value
  * @param ambiguous whether a stored row with this key only identifies the message if the
  * payload matches too
+ * @param plain the {@linkplain MessageKeys.Key#plain() plain key} of a replayed message
  */
-record StoredKey(byte[] value, byte[] payload, DeduplicationKeys kind, boolean ambiguous) {
+record StoredKey(byte[] value, byte[] payload, DeduplicationKeys kind, boolean ambiguous, @Nullable StoredKey plain) {
 
 	/**
 	 * Whether the rows have this key with this payload, either in the key's own row or in
@@ -36,7 +38,8 @@ record StoredKey(byte[] value, byte[] payload, DeduplicationKeys kind, boolean a
 	StoredKey withPayload() {
 		byte[] digest = MessageKeys.Key.digest(this.value, this.payload);
 		byte[] second = (this.kind == DeduplicationKeys.SORTED) ? SortedKeyFormat.beside(this.value, digest) : digest;
-		return new StoredKey(second, this.payload, this.kind, false);
+		return new StoredKey(second, this.payload, this.kind, false,
+				(this.plain != null) ? this.plain.withPayload() : null);
 	}
 
 }

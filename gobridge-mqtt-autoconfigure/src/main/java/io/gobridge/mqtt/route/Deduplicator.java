@@ -1,7 +1,5 @@
 package io.gobridge.mqtt.route;
 
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -86,17 +84,19 @@ final class Deduplicator {
 	}
 
 	<T> T transact(List<TransactedMessage> messages, boolean redriven, MessageKeys.Work<T> work) throws Exception {
-		KeyedWork<T> keyed = new KeyedWork<>(messages, work);
-		return store(messages).transact(keyed.keys, redriven, keyed);
+		return store(messages).transact(keys(messages), redriven, work);
 	}
 
 	<T> T transactShared(List<TransactedMessage> messages, MessageKeys.Work<T> work) throws Exception {
-		KeyedWork<T> keyed = new KeyedWork<>(messages, work);
-		return store(messages).transactShared(keyed.keys, keyed);
+		return store(messages).transactShared(keys(messages), work);
 	}
 
 	private MessageKeys store(List<TransactedMessage> messages) {
 		return Objects.requireNonNull(this.stores.get(messages.get(0).input().method()));
+	}
+
+	private static List<MessageKeys.Key> keys(List<TransactedMessage> messages) {
+		return messages.stream().map(TransactedMessage::key).toList();
 	}
 
 	/**
@@ -105,43 +105,6 @@ final class Deduplicator {
 	 */
 	MqttDeduplicationException keyReused() {
 		return MqttDeduplicationException.reused(this.expression.text());
-	}
-
-	/**
-	 * Translates between a store, which counts keys, and work, which counts messages. A
-	 * replayed message has two keys.
-	 */
-	private static final class KeyedWork<T> implements MessageKeys.Work<T> {
-
-		private final List<MessageKeys.Key> keys;
-
-		/** The index of each message's first key, and lastly the number of keys. */
-		private final int[] starts;
-
-		private final MessageKeys.Work<T> work;
-
-		KeyedWork(List<TransactedMessage> messages, MessageKeys.Work<T> work) {
-			this.keys = new ArrayList<>(messages.size());
-			this.starts = new int[messages.size() + 1];
-			this.work = work;
-			for (int i = 0; i < messages.size(); i++) {
-				messages.get(i).addKeys(this.keys);
-				this.starts[i + 1] = this.keys.size();
-			}
-		}
-
-		@Override
-		public T run(List<MessageKeys.Verdict> verdicts) throws Exception {
-			int messages = this.starts.length - 1;
-			return this.work.run((verdicts.size() == messages) ? verdicts
-					: Arrays.stream(this.starts, 0, messages).mapToObj(verdicts::get).toList());
-		}
-
-		@Override
-		public int usedKeys(int offered) {
-			return this.starts[this.work.usedKeys(this.starts.length - 1)];
-		}
-
 	}
 
 }

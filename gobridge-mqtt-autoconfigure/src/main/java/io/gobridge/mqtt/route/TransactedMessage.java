@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.route;
 
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -35,8 +34,6 @@ public final class TransactedMessage {
 
 	private final MessageKeys.@Nullable Key key;
 
-	private final long replay;
-
 	/**
 	 * Converts a message. Needs no database.
 	 * @param expression computes the message's key, or is {@code null} if the route does
@@ -47,8 +44,8 @@ public final class TransactedMessage {
 		this.early = new EarlySettlement(acknowledgment);
 		HandlerInvocation invocation = new HandlerInvocation(delivery, this.early, route);
 		this.input = handler.prepare(invocation);
-		this.key = (expression != null) ? key(expression, invocation, this.input) : null;
-		this.replay = (expression != null) ? Replayable.replayOf(delivery) : Replayable.NO_REPLAY;
+		this.key = (expression != null)
+				? key(expression, invocation, this.input).inReplay(Replayable.replayOf(delivery)) : null;
 	}
 
 	/**
@@ -67,18 +64,8 @@ public final class TransactedMessage {
 		return this.input;
 	}
 
-	/**
-	 * Adds the keys to record for this message, beginning with the one that decides
-	 * whether it is new. For a replayed message, that is the key of its replay. Its plain
-	 * key is recorded too, so that a device's later copy is a duplicate even if the route
-	 * has never handled the original.
-	 */
-	void addKeys(List<MessageKeys.Key> keys) {
-		MessageKeys.Key plain = Objects.requireNonNull(this.key);
-		if (this.replay != Replayable.NO_REPLAY) {
-			keys.add(plain.inReplay(this.replay));
-		}
-		keys.add(plain);
+	MessageKeys.Key key() {
+		return Objects.requireNonNull(this.key);
 	}
 
 	/**

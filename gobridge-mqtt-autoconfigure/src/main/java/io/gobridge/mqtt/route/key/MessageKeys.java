@@ -7,6 +7,7 @@ import java.util.List;
 
 import org.jspecify.annotations.Nullable;
 
+import io.gobridge.mqtt.message.Replayable;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.MethodTarget;
 import io.gobridge.mqtt.route.transaction.RouteTransaction;
@@ -57,24 +58,35 @@ public interface MessageKeys {
 	 * @param text the expression's value as text, by which the keys of one route and
 	 * topic can be sorted
 	 * @param aliases other digests under which the message may have been recorded
+	 * @param plain for the key of a replay, the key that the message has otherwise. It is
+	 * recorded too, but never judged, so that a device's later copy is a duplicate even
+	 * if the route has not handled the original
 	 */
-	record Key(byte[] value, byte[] payload, int series, String text, List<Alias> aliases) {
+	record Key(byte[] value, byte[] payload, int series, String text, List<Alias> aliases, @Nullable Key plain) {
 
 		/** The number of the stored format of a replay's keys. */
 		private static final byte REPLAY_FORM = 4;
+
+		/** Creates the key of a message that is not being replayed. */
+		public Key(byte[] value, byte[] payload, int series, String text, List<Alias> aliases) {
+			this(value, payload, series, text, aliases, null);
+		}
 
 		/**
 		 * Returns the key that this message has in one replay. It has the same series and
 		 * text, so that it is sorted next to this key.
 		 * @param replay the number of the replay
-		 * @return a key that differs from this one, and from that of any other replay
+		 * @return a key that is unique to the replay, or this key for no replay
 		 */
 		public Key inReplay(long replay) {
+			if (replay == Replayable.NO_REPLAY) {
+				return this;
+			}
 			byte[] mark = ByteBuffer.allocate(1 + Long.BYTES).put(REPLAY_FORM).putLong(replay).array();
-			return new Key(digest(mark, this.value), this.payload, this.series, this.text,
-					this.aliases.stream()
-						.map((alias) -> new Alias(digest(mark, alias.value), alias.series, alias.text, alias.ambiguous))
-						.toList());
+			List<Alias> marked = this.aliases.stream()
+				.map((alias) -> new Alias(digest(mark, alias.value), alias.series, alias.text, alias.ambiguous))
+				.toList();
+			return new Key(digest(mark, this.value), this.payload, this.series, this.text, marked, this);
 		}
 
 		/**
