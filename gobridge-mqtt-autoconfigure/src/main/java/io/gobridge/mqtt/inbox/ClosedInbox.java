@@ -13,6 +13,7 @@ import io.gobridge.mqtt.inbox.log.InboxHealth;
 import io.gobridge.mqtt.inbox.log.InboxLog;
 import io.gobridge.mqtt.inbox.log.InboxRecord;
 import io.gobridge.mqtt.inbox.log.LogRecovery;
+import io.gobridge.mqtt.inbox.log.OwnerTable;
 import io.gobridge.mqtt.inbox.log.Segment;
 import io.gobridge.mqtt.inbox.queue.InboxQueue;
 import io.gobridge.mqtt.inbox.queue.JournalReplay;
@@ -78,6 +79,10 @@ public final class ClosedInbox implements AutoCloseable {
 		// Operators use these numbers as message ids, so an id that was noted earlier
 		// must not name a different message afterwards.
 		target.log.neverUse(this.log.nextSequence() - 1);
+		if (this.queues.keptFrom() != OwnerTable.KEEPS_NONE) {
+			// A running replay holds only records that are kept.
+			target.queues.kept().begin(target.log.nextSequence());
+		}
 		this.log.space().deleteReserveFile();
 		Qos0Mark mark = new Qos0Mark(this.directory.path());
 		if (mark.isSet()) {

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -15,10 +16,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 
 import io.gobridge.mqtt.inbox.log.InboxHealth;
 import io.gobridge.mqtt.inbox.log.InboxLog;
 import io.gobridge.mqtt.inbox.log.LogRecovery;
+import io.gobridge.mqtt.inbox.log.OwnerTable;
 import io.gobridge.mqtt.inbox.log.Segment;
 import io.gobridge.mqtt.inbox.log.SegmentRewriter;
 import io.gobridge.mqtt.inbox.queue.BacklogOperator;
@@ -38,6 +41,8 @@ import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.inbox.queue.QueueSweep;
 import io.gobridge.mqtt.inbox.queue.QueueTable;
 import io.gobridge.mqtt.inbox.queue.RecordSorter;
+import io.gobridge.mqtt.inbox.queue.ReplayOperator;
+import io.gobridge.mqtt.inbox.queue.Retention;
 import io.gobridge.mqtt.inbox.queue.RouteHistory;
 import io.gobridge.mqtt.inbox.queue.SingleRecords;
 import io.gobridge.mqtt.message.MqttDelivery;
@@ -83,6 +88,10 @@ public final class Inbox {
 
 	private static final String CLEARED = "cleared";
 
+	private static final String TRIMMED = "trimmed";
+
+	private static final String AGED = "cleared of expired messages";
+
 	/**
 	 * How long a discard or move pauses after rewriting a segment, so that new messages
 	 * can be stored.
@@ -108,6 +117,10 @@ public final class Inbox {
 	private final BacklogScanner scanner;
 
 	private final BacklogOperator operator;
+
+	private final Retention retention;
+
+	private final ReplayOperator replays;
 
 	private final ReadErrors readErrors;
 
@@ -174,6 +187,9 @@ public final class Inbox {
 
 	private boolean reserveDue;
 
+	/** Whether a {@link DrainedMark} may be left from the last stop. */
+	private boolean mayBeMarked;
+
 	/**
 	 * Whether a commit has checked that the directory exists, since the timer last fired.
 	 */
@@ -199,6 +215,10 @@ public final class Inbox {
 				settings.frameLimit());
 		this.scanner = new BacklogScanner(this.log, this.queues, settings.session(), this::signal);
 		this.operator = new BacklogOperator(this.log, this.queues, this.scheduler, new OperatorHost());
+		this.mayBeMarked = this.queues.keptFrom() != OwnerTable.KEEPS_NONE || settings.retention() != null;
+		this.retention = new Retention(this.log, this.queues, settings.retention(), settings.clock(), this::rewritten);
+		this.replays = new ReplayOperator(this.log, this.queues, this.scheduler, this.scanner, this.retention,
+				this.operator, new OperatorHost());
 		this.qos0Mark = new Qos0Mark(directory.path());
 		this.beganWithQos0 = this.qos0Mark.isSet() && this.queues.hasBacklog();
 		this.qos0Mark.set(this.beganWithQos0);
@@ -248,12 +268,17 @@ public final class Inbox {
 	}
 
 	/**
-	 * Whether a directory has segment files. After an orderly stop, segment files remain
-	 * only if there is a backlog.
+	 * Whether a directory has segment files that may hold a backlog. After an orderly
+	 * stop, that is so only if there is a backlog.
 	 */
 	public static boolean hasSegments(Path directory) {
+		return hasSegments(directory, false);
+	}
+
+	private static boolean hasSegments(Path directory, boolean evenHandled) {
 		try {
-			return Files.isDirectory(directory) && !LogRecovery.segmentsIn(directory).isEmpty();
+			return Files.isDirectory(directory) && (evenHandled ? !LogRecovery.segmentsIn(directory).isEmpty()
+					: DrainedMark.mayHaveBacklog(directory));
 		}
 		catch (IOException ex) {
 			// An unreadable directory may hold messages, so it must not count as empty.
@@ -270,11 +295,11 @@ public final class Inbox {
 	}
 
 	/**
-	 * Whether an inbox directory has a backlog, or records a loss of messages that a
-	 * session has to report.
+	 * Whether an inbox directory has a backlog or kept messages, or records a loss of
+	 * messages that a session has to report.
 	 */
 	public static boolean needsOpening(Path directory) {
-		return hasSegments(directory) || InboxHealth.reportsLoss(directory);
+		return hasSegments(directory, true) || InboxHealth.reportsLoss(directory);
 	}
 
 	/**
@@ -282,7 +307,7 @@ public final class Inbox {
 	 * Every start writes a checkpoint.
 	 */
 	public static boolean isGone(Path directory) {
-		return !LogRecovery.mayHaveCheckpoint(directory) && !hasSegments(directory);
+		return !LogRecovery.mayHaveCheckpoint(directory) && !hasSegments(directory, true);
 	}
 
 	/**
@@ -349,6 +374,7 @@ public final class Inbox {
 
 	private void settled(InboxEntry entry) {
 		this.settled.add(entry);
+		this.journal.noteIfGivenUp(entry, this.queues.keptFrom());
 		this.journal.finished(entry);
 		setTimer();
 	}
@@ -444,11 +470,15 @@ public final class Inbox {
 	 * @return the job's result; fails if the job throws, or if the inbox closes first
 	 */
 	public <T> CompletableFuture<T> withRecords(SingleRecords.Job<T> job) {
+		return call((result) -> result.complete(job.run(new SingleRecords(this.log, this.queues,
+				this.settings.session(), this::applySettlements, this::rewritten))));
+	}
+
+	private <T> CompletableFuture<T> call(BacklogOperator.Request<T> request) {
 		CompletableFuture<T> result = new CompletableFuture<>();
 		run(() -> {
 			try {
-				result.complete(job.run(new SingleRecords(this.log, this.queues, this.settings.session(),
-						this::applySettlements, this::rewritten)));
+				request.run(result);
 			}
 			catch (IOException | RuntimeException | OutOfMemoryError ex) {
 				result.completeExceptionally(ex);
@@ -480,6 +510,16 @@ public final class Inbox {
 	/** The operator, which discards and moves backlogs. */
 	public BacklogOperator operator() {
 		return this.operator;
+	}
+
+	/** The operator of replays. */
+	public ReplayOperator replays() {
+		return this.replays;
+	}
+
+	/** When the oldest message that a replay can get arrived, or {@code null}. */
+	public @Nullable Instant oldestKept() {
+		return this.retention.oldest();
 	}
 
 	/** Stores the progress and releases the directory. May be called again. */
@@ -544,6 +584,9 @@ public final class Inbox {
 			this.log.checkpoint(true);
 		}
 		this.health.dismissSharedEvidence();
+		if (this.retention.isActive() && !this.queues.hasBacklog() && !this.log.segments().isEmpty()) {
+			DrainedMark.set(this.log.path(), this.log.segments().lastKey());
+		}
 	}
 
 	/**
@@ -661,6 +704,10 @@ public final class Inbox {
 		}
 		checkRoomForQos0();
 		more |= this.scanner.advance();
+		if (this.replays.advance()) {
+			setTimer();
+		}
+		more |= this.retention.isActive() && trim();
 		more |= rewrite();
 		// Discard after the rewrite, since a discard may replace the segments chosen for
 		// compaction.
@@ -684,8 +731,25 @@ public final class Inbox {
 		}
 		if (append.isQos0()) {
 			this.qos0Mark.set(true);
+			// The appender drops a QoS 0 message at once if it does not fit.
+			makeRoom(append::size);
 		}
 		this.appender.add(append, this.sorter);
+	}
+
+	private void makeRoom(LongSupplier incoming) {
+		if (this.retention.isActive()) {
+			attempt(TRIMMED, () -> this.retention.makeRoom(incoming.getAsLong()));
+		}
+	}
+
+	/** Drops expired messages. The timer runs as long as any message is kept. */
+	private boolean trim() {
+		boolean more = attempt(AGED, this.retention::advance);
+		if (!this.log.segments().isEmpty()) {
+			setTimer();
+		}
+		return more;
 	}
 
 	private void checkRoomForQos0() {
@@ -734,6 +798,7 @@ public final class Inbox {
 		if (!this.log.hasCheckpoint()) {
 			checkpoint();
 		}
+		makeRoom(this.appender::nextBatchBytes);
 		return this.appender.commit();
 	}
 
@@ -756,7 +821,12 @@ public final class Inbox {
 			// records be reclaimed.
 			this.log.seal();
 		}
+		this.replays.follow();
 		attempt(MAINTAINED, this::checkpoint);
+		if (this.log.hasObsoleteFiles()) {
+			// Kept messages have made room, which only a checkpoint gives to the volume.
+			attempt(MAINTAINED, this::checkpoint);
+		}
 		this.sparse = SegmentRewriter.chooseSparse(this.log);
 		// Clear the reported failures of work that is no longer needed, and so will not
 		// be retried.
@@ -790,6 +860,10 @@ public final class Inbox {
 		// The checkpoint may delete a segment that was chosen for compaction.
 		this.sparse = List.of();
 		try {
+			if (this.mayBeMarked) {
+				DrainedMark.clear(this.log.path());
+				this.mayBeMarked = false;
+			}
 			this.journal.around(() -> {
 				applySettlements();
 				this.log.checkpoint(false);
@@ -801,6 +875,9 @@ public final class Inbox {
 		}
 		finally {
 			this.log.space().measure(this.log.bytes());
+			this.retention.measure();
+			// Before the size is judged, since the limit may have shrunk.
+			makeRoom(() -> 0);
 			this.health.measured(this.log.space().limit(), isMostlyDeadLetters());
 			this.health.checkSize(this.log.bytes());
 		}
@@ -919,6 +996,11 @@ public final class Inbox {
 		@Override
 		public void run(Runnable command) {
 			Inbox.this.run(command);
+		}
+
+		@Override
+		public <T> CompletableFuture<T> call(BacklogOperator.Request<T> request) {
+			return Inbox.this.call(request);
 		}
 
 		@Override

@@ -2,13 +2,16 @@ package io.gobridge.mqtt.inbox;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 import io.gobridge.mqtt.inbox.queue.FailoverBuffer;
 import io.gobridge.mqtt.runtime.MemoryBudget;
+import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,20 +27,22 @@ import org.jspecify.annotations.Nullable;
  * @param sleeper sleeps between the retries of a failed read, during a start or an import
  * @param failover keeps the last stored messages in memory, if the inbox is in a database
  * @param damage receives the names of the files that are kept as evidence of damage
+ * @param retention how long handled messages are kept, or {@code null} for not at all
+ * @param clock tells the time, for the retention
  */
 public record InboxSettings(String session, Path directory, long maxSize, int window, MemoryBudget memory,
 		LongSupplier frameLimit, Consumer<Duration> sleeper, @Nullable FailoverBuffer failover,
-		Consumer<List<String>> damage) {
+		Consumer<List<String>> damage, @Nullable Duration retention, Supplier<Instant> clock) {
 
 	/**
-	 * Settings with a fixed memory limit, and with neither a failover buffer nor a damage
-	 * listener.
+	 * Settings with a fixed memory limit, and with no failover buffer, damage listener or
+	 * retention.
 	 */
 	public InboxSettings(String session, Path directory, long maxSize, int window, long memory,
 			Consumer<Duration> sleeper) {
 		this(session, directory, maxSize, window, MemoryBudget.fixed(memory), () -> Long.MAX_VALUE, sleeper, null,
 				(evidence) -> {
-				});
+				}, null, SessionClock.SYSTEM::now);
 	}
 
 	/**

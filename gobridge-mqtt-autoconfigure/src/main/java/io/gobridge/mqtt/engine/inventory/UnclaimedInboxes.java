@@ -80,7 +80,10 @@ public final class UnclaimedInboxes {
 				}
 			}
 			for (Path inbox : neighbours(InboxName.directory(engine.settings()))) {
-				if (seen.add(EmbeddedStores.canonical(inbox)) && Inbox.hasSegments(inbox) && !isForReplica(inbox)
+				// An import also deletes the handled messages that an inbox keeps.
+				boolean imported = importerOf(StoreSettings.sessionOf(inbox)).isPresent();
+				if (seen.add(EmbeddedStores.canonical(inbox))
+						&& (imported ? Inbox.needsOpening(inbox) : Inbox.hasSegments(inbox)) && !isForReplica(inbox)
 						&& !(this.hasProvider && isProvided(StoreSettings.sessionOf(inbox)))) {
 					importOrReport(inbox, engine);
 				}

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 
 import io.gobridge.mqtt.store.FieldReader;
 import io.gobridge.mqtt.store.FieldWriter;
@@ -269,7 +270,7 @@ public final class InboxLog<O extends RecordOwner> {
 		this.anyDamaged = true;
 	}
 
-	boolean isActive(Segment<O> segment) {
+	public boolean isActive(Segment<O> segment) {
 		return segment == this.active;
 	}
 
@@ -374,7 +375,7 @@ public final class InboxLog<O extends RecordOwner> {
 			boolean staysOpen = isActive(segment) && !all;
 			boolean finished = segment.shares.isEmpty() && !segment.damaged;
 			if (finished && (!staysOpen || (!worthKeeping && segment.length >= WORTH_DELETING))) {
-				remove(segment);
+				retire(segment);
 			}
 			else if (!staysOpen) {
 				segment.closeFile();
@@ -400,6 +401,46 @@ public final class InboxLog<O extends RecordOwner> {
 			Files.deleteIfExists(finishedMarker(this.obsolete.remove(0)));
 		}
 		trimFailedWrite();
+	}
+
+	/**
+	 * Removes a finished segment, unless its records are kept. A kept segment is sealed
+	 * instead, since a start after a crash reads all of the active segment.
+	 */
+	private void retire(Segment<O> segment) {
+		if (!keeps(segment)) {
+			remove(segment);
+			return;
+		}
+		if (isActive(segment)) {
+			seal();
+		}
+		segment.closeFile();
+	}
+
+	/** Whether the finished records of a segment are kept. */
+	public boolean keeps(Segment<O> segment) {
+		return segment.last >= this.owners.keptFrom();
+	}
+
+	/** Gives kept records of a segment to a new owner, without changing the file. */
+	public void adopt(Segment<O> segment, O owner, LongStream sequences) throws IOException {
+		owner.backlog += segment.adopt(owner, sequences);
+		this.dirty = true;
+	}
+
+	/** Forgets all records of an owner. */
+	public void abandon(O owner) {
+		for (Segment<O> segment : this.segments.values()) {
+			segment.shares.remove(owner);
+			segment.adoptions.remove(owner);
+		}
+		owner.backlog = 0;
+		this.dirty = true;
+	}
+
+	public boolean hasObsoleteFiles() {
+		return !this.obsolete.isEmpty();
 	}
 
 	/** Whether a later checkpoint may find the active segment worth deleting. */
@@ -435,11 +476,14 @@ public final class InboxLog<O extends RecordOwner> {
 		fields.writeInt(this.segments.size());
 		this.segments.values().forEach((segment) -> segment.write(fields));
 		this.owners.writeTrailer(fields);
+		if (this.owners.keptFrom() != OwnerTable.KEEPS_NONE) {
+			this.segments.values().forEach((segment) -> segment.writeKept(fields));
+		}
 		return fields.toByteArray();
 	}
 
 	/** Restores the owners of a checkpoint, and returns its segments. */
-	NavigableMap<Long, Segment<O>> decode(byte[] checkpoint) {
+	NavigableMap<Long, Segment<O>> decode(byte[] checkpoint) throws IOException {
 		FieldReader fields = new FieldReader(checkpoint);
 		this.nextSequence = fields.readLong();
 		Map<Long, O> owners = this.owners.read(fields);
@@ -450,6 +494,11 @@ public final class InboxLog<O extends RecordOwner> {
 		}
 		if (fields.hasRemaining()) {
 			this.owners.readTrailer(fields, path());
+		}
+		if (this.owners.keptFrom() != OwnerTable.KEEPS_NONE) {
+			for (Segment<O> segment : listed.values()) {
+				segment.readKept(fields, owners);
+			}
 		}
 		return listed;
 	}

@@ -24,9 +24,11 @@ import org.jspecify.annotations.Nullable;
  * @param at where its value begins in the file; unknown before it is written
  * @param length the length of its value
  * @param checksum the checksum of its value
+ * @param recipients after a read, all that its frame names; for a write, the notes to
+ * store besides the owners
  */
 public record InboxRecord<O extends RecordOwner>(long sequence, long receivedAt, List<O> owners, long at, int length,
-		int checksum) {
+		int checksum, List<Recipient> recipients) {
 
 	/**
 	 * The size in bytes of a record's entry in the list of its frame, if the record has
@@ -34,12 +36,21 @@ public record InboxRecord<O extends RecordOwner>(long sequence, long receivedAt,
 	 */
 	public static final int LIST_BYTES = 32;
 
+	public InboxRecord(long sequence, long receivedAt, List<O> owners, long at, int length, int checksum) {
+		this(sequence, receivedAt, owners, at, length, checksum, List.of());
+	}
+
 	public int size() {
 		return LIST_BYTES + this.length;
 	}
 
 	public InboxRecord<O> withOwners(List<O> owners) {
-		return new InboxRecord<>(this.sequence, this.receivedAt, owners, this.at, this.length, this.checksum);
+		return with(owners, this.recipients);
+	}
+
+	public InboxRecord<O> with(List<O> owners, List<Recipient> recipients) {
+		return new InboxRecord<>(this.sequence, this.receivedAt, owners, this.at, this.length, this.checksum,
+				recipients);
 	}
 
 	/** The owners that have not finished this record. */
@@ -54,32 +65,45 @@ public record InboxRecord<O extends RecordOwner>(long sequence, long receivedAt,
 	}
 
 	static <O extends RecordOwner> byte[] encode(List<InboxRecord<O>> records) {
-		Map<O, Integer> indexes = new LinkedHashMap<>();
+		Map<Object, Integer> indexes = new LinkedHashMap<>();
 		for (InboxRecord<O> record : records) {
 			for (O owner : record.owners) {
 				indexes.putIfAbsent(owner, indexes.size());
 			}
+			for (Recipient note : record.recipients) {
+				indexes.putIfAbsent(note, indexes.size());
+			}
 		}
 		FieldWriter fields = new FieldWriter(128 + LIST_BYTES * records.size()).writeInt(indexes.size());
-		indexes.keySet().forEach((owner) -> fields.writeLong(owner.number).writeBytes(owner.encodedKey()));
+		for (Object named : indexes.keySet()) {
+			Recipient recipient = (named instanceof RecordOwner owner) ? new Recipient(owner.number, owner.encodedKey())
+					: (Recipient) named;
+			fields.writeLong(recipient.number()).writeBytes(recipient.encodedKey());
+		}
 		for (InboxRecord<O> record : records) {
 			fields.writeLong(record.sequence)
 				.writeLong(record.receivedAt)
 				.writeInt(record.length)
 				.writeInt(record.checksum)
-				.writeInt(record.owners.size());
+				.writeInt(record.owners.size() + record.recipients.size());
 			for (O owner : record.owners) {
 				fields.writeInt(Objects.requireNonNull(indexes.get(owner)));
+			}
+			for (Recipient note : record.recipients) {
+				fields.writeInt(Objects.requireNonNull(indexes.get(note)));
 			}
 		}
 		return fields.toByteArray();
 	}
 
-	public static <O extends RecordOwner> List<InboxRecord<O>> decode(FrameFile.Frame frame, OwnerLookup<O> lookup) {
+	static <O extends RecordOwner> List<InboxRecord<O>> decode(FrameFile.Frame frame, OwnerLookup<O> lookup) {
 		FieldReader fields = new FieldReader(frame.list());
 		List<List<O>> named = new ArrayList<>();
+		List<List<Recipient>> all = new ArrayList<>();
 		for (int count = fields.readInt(); count > 0; count--) {
-			O owner = lookup.find(fields.readLong(), fields.readBytes());
+			Recipient recipient = new Recipient(fields.readLong(), fields.readBytes());
+			O owner = recipient.isNote() ? null : lookup.find(recipient.number(), recipient.encodedKey());
+			all.add(List.of(recipient));
 			named.add((owner != null) ? List.of(owner) : List.of());
 		}
 		List<InboxRecord<O>> records = new ArrayList<>();
@@ -89,14 +113,19 @@ public record InboxRecord<O extends RecordOwner>(long sequence, long receivedAt,
 			int length = fields.readInt();
 			int checksum = fields.readInt();
 			int count = fields.readInt();
-			List<O> owners = named.get(fields.readInt());
+			int index = fields.readInt();
+			List<O> owners = named.get(index);
+			List<Recipient> recipients = all.get(index);
 			if (count > 1) {
 				owners = new ArrayList<>(owners);
+				recipients = new ArrayList<>(recipients);
 				while (--count > 0) {
-					owners.addAll(named.get(fields.readInt()));
+					index = fields.readInt();
+					owners.addAll(named.get(index));
+					recipients.addAll(all.get(index));
 				}
 			}
-			records.add(new InboxRecord<>(sequence, receivedAt, owners, at, length, checksum));
+			records.add(new InboxRecord<>(sequence, receivedAt, owners, at, length, checksum, recipients));
 			at += length;
 		}
 		return records;

@@ -40,6 +40,15 @@ public final class InboxSpace {
 	/** Represents unlimited space, but is small enough that sums do not overflow. */
 	private static final long UNLIMITED = 1L << 60;
 
+	/** The part of the limit that a log with kept records may fill. */
+	private static final double KEPT = 0.7;
+
+	/**
+	 * The part of the limit that a replay may fill. At 0.8, QoS 0 messages are dropped,
+	 * and the inbox counts as filling.
+	 */
+	private static final double REPLAYED = 0.78;
+
 	private final StoreDirectory directory;
 
 	private final long maxSize;
@@ -149,6 +158,21 @@ public final class InboxSpace {
 	/** The size in bytes at which the log accepts no more messages. */
 	public long limit() {
 		return this.limit;
+	}
+
+	/**
+	 * The size up to which the log may keep finished records, by the last measurement.
+	 * @param needed the bytes that the log would have without those records
+	 */
+	public long limitForKept(long bytes, long needed) {
+		long own = (long) (KEPT * this.limit);
+		return isTight() ? 0 : (this.room == null) ? own
+				: Math.min(own, this.room.share(bytes, needed, this.usable - this.appended - this.reserve));
+	}
+
+	/** The size up to which the log may keep records that are being replayed. */
+	public long limitForReplayed() {
+		return this.exhausted ? 0 : (long) (REPLAYED * this.limit);
 	}
 
 	void appended(long bytes) {

@@ -130,6 +130,7 @@ public final class LogRecovery<O extends RecordOwner> {
 				return known;
 			}
 			synced = known.length;
+			segment.adoptions.putAll(known.adoptions);
 		}
 		try {
 			cutTornTail(segment, synced);

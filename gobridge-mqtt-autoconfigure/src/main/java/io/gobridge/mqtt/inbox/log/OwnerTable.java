@@ -1,10 +1,12 @@
 package io.gobridge.mqtt.inbox.log;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 import io.gobridge.mqtt.store.FieldReader;
 import io.gobridge.mqtt.store.FieldWriter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the {@link RecordOwner owners} of a log's records, which are the inbox's queues,
@@ -12,12 +14,34 @@ import io.gobridge.mqtt.store.FieldWriter;
  */
 public interface OwnerTable<O extends RecordOwner> extends InboxRecord.OwnerLookup<O> {
 
+	long KEEPS_NONE = Long.MAX_VALUE;
+
 	/**
 	 * Finds or recreates the owner of a stored record, while the log is being opened.
 	 * @param checkpointEnd the first sequence number that was still unused when the
 	 * checkpoint was written
 	 */
 	O recover(long number, byte[] encodedKey, long checkpointEnd);
+
+	/**
+	 * The sequence number from which the log keeps finished records, or
+	 * {@link #KEEPS_NONE}.
+	 */
+	default long keptFrom() {
+		return KEEPS_NONE;
+	}
+
+	/**
+	 * Returns the form in which a rewrite copies a record, or {@code null} to drop it.
+	 * @param owners the owners that are to get the record
+	 */
+	default @Nullable InboxRecord<O> copyOf(InboxRecord<O> record, List<O> owners) {
+		return owners.isEmpty() ? null : record.with(owners, List.of());
+	}
+
+	/** Called when the copies of a range of records have replaced those records. */
+	default void copied(long first, long last) {
+	}
 
 	void write(FieldWriter checkpoint);
 

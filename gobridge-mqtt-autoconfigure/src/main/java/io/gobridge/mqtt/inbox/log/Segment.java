@@ -2,11 +2,15 @@ package io.gobridge.mqtt.inbox.log;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 
 import io.gobridge.mqtt.runtime.Closeables;
 import io.gobridge.mqtt.runtime.Overdraft;
@@ -40,6 +44,12 @@ public final class Segment<O extends RecordOwner> {
 
 	final Map<O, Share> shares = new LinkedHashMap<>();
 
+	/**
+	 * The owners that have adopted finished records, and so are not named in the frames.
+	 * Checkpoints store them, until a rewrite names them in the frames of a new segment.
+	 */
+	final Map<O, Adoption> adoptions = new HashMap<>(0);
+
 	/** How many bytes of the file are synced. */
 	long length = FrameFile.START;
 
@@ -48,6 +58,13 @@ public final class Segment<O extends RecordOwner> {
 
 	/** The bytes of all records, finished or not. */
 	long recordBytes;
+
+	/** Whether it has records that a rewrite has copied only because they are kept. */
+	private boolean hasLeftovers;
+
+	private long earliest = Long.MAX_VALUE;
+
+	private long latest = Long.MIN_VALUE;
 
 	/**
 	 * Whether one of this segment's records was finished since segments were last chosen
@@ -83,6 +100,29 @@ public final class Segment<O extends RecordOwner> {
 		return this.length;
 	}
 
+	public long last() {
+		return this.last;
+	}
+
+	/** The earliest arrival of a record. Known only while finished records are kept. */
+	public long earliest() {
+		return this.earliest;
+	}
+
+	/** The latest arrival of a record. Known only while finished records are kept. */
+	public long latest() {
+		return this.latest;
+	}
+
+	/** Whether a log that keeps no finished records would have reclaimed some space. */
+	public boolean isReclaimable(long neededBytes) {
+		return this.hasLeftovers || 2 * neededBytes <= this.recordBytes;
+	}
+
+	public boolean hasUnfinished(Predicate<O> owners) {
+		return this.shares.keySet().stream().anyMatch(owners);
+	}
+
 	public boolean isDamaged() {
 		return this.damaged;
 	}
@@ -99,6 +139,20 @@ public final class Segment<O extends RecordOwner> {
 	/** Returns {@code null} if the frame is damaged. */
 	public FrameFile.@Nullable Frame frameAt(long offset) throws IOException {
 		return file().read(offset, this.length);
+	}
+
+	/** Decodes the records of one of this segment's frames. */
+	public List<InboxRecord<O>> records(FrameFile.Frame frame, InboxRecord.OwnerLookup<O> owners) {
+		List<InboxRecord<O>> records = InboxRecord.decode(frame, owners);
+		this.adoptions.forEach((owner, adoption) -> records
+			.replaceAll((record) -> adoption.sequences.contains(record.sequence()) ? adopted(record, owner) : record));
+		return records;
+	}
+
+	private InboxRecord<O> adopted(InboxRecord<O> record, O owner) {
+		List<O> owners = new ArrayList<>(record.owners());
+		owners.add(owner);
+		return record.withOwners(owners);
 	}
 
 	/** Opens the file, unless it is open. */
@@ -122,6 +176,9 @@ public final class Segment<O extends RecordOwner> {
 	void add(InboxRecord<O> record) {
 		this.last = record.sequence();
 		this.recordBytes += record.size();
+		this.hasLeftovers |= record.owners().isEmpty();
+		this.earliest = Math.min(this.earliest, record.receivedAt());
+		this.latest = Math.max(this.latest, record.receivedAt());
 		for (O owner : record.owners()) {
 			Share share = this.shares.computeIfAbsent(owner, (absent) -> new Share());
 			if (share.count++ == 0) {
@@ -132,12 +189,32 @@ public final class Segment<O extends RecordOwner> {
 		}
 	}
 
+	/** Makes records unfinished for a new owner, and returns how many. */
+	long adopt(O owner, LongStream sequences) throws IOException {
+		SequenceBits adopted = new SequenceBits();
+		Share share = new Share();
+		sequences.forEachOrdered((sequence) -> {
+			adopted.set(sequence, true);
+			share.count++;
+			share.last = sequence;
+		});
+		if (share.count > 0) {
+			// Upper bounds are enough, and save reading the file.
+			share.bytes = this.recordBytes;
+			share.oldest = this.earliest;
+			this.adoptions.put(owner, new Adoption(adopted, adopted.encode()));
+			this.shares.put(owner, share);
+		}
+		return share.count;
+	}
+
 	void finished(RecordOwner owner, int size, long receivedAt) {
 		Share share = Objects.requireNonNull(this.shares.get(owner));
 		share.bytes -= size;
 		share.oldest = Math.max(share.oldest, receivedAt);
 		if (--share.count == 0) {
 			this.shares.remove(owner);
+			this.adoptions.remove(owner);
 		}
 		this.advancing = true;
 	}
@@ -149,7 +226,7 @@ public final class Segment<O extends RecordOwner> {
 	long measureOldest(O owner, InboxRecord.OwnerLookup<O> owners) throws IOException {
 		Share share = Objects.requireNonNull(this.shares.get(owner));
 		for (FrameFile.Frame frame = frameAt(FrameFile.START); frame != null; frame = frameAt(frame.end())) {
-			for (InboxRecord<O> record : InboxRecord.decode(frame, owners)) {
+			for (InboxRecord<O> record : records(frame, owners)) {
 				if (record.owners().contains(owner) && owner.isUnfinished(record.sequence())) {
 					share.oldest = record.receivedAt();
 					return share.oldest;
@@ -171,7 +248,7 @@ public final class Segment<O extends RecordOwner> {
 		return unfinishedBytes((owner) -> true);
 	}
 
-	long unfinishedBytes(Predicate<O> owners) {
+	public long unfinishedBytes(Predicate<O> owners) {
 		long bytes = 0;
 		for (Map.Entry<O, Share> share : this.shares.entrySet()) {
 			if (owners.test(share.getKey())) {
@@ -200,7 +277,7 @@ public final class Segment<O extends RecordOwner> {
 				at = file().find(at + 1, limit, -1);
 				continue;
 			}
-			for (InboxRecord<O> record : InboxRecord.decode(frame, owners)) {
+			for (InboxRecord<O> record : records(frame, owners)) {
 				visitor.visit(record);
 			}
 			at = frame.end();
@@ -247,6 +324,31 @@ public final class Segment<O extends RecordOwner> {
 			share.oldest = fields.readLong();
 		}
 		return segment;
+	}
+
+	/** Writes what a checkpoint needs only while finished records are kept. */
+	void writeKept(FieldWriter fields) {
+		this.adoptions.keySet().retainAll(this.shares.keySet());
+		fields.writeLong(this.earliest)
+			.writeLong(this.latest)
+			.writeBoolean(this.hasLeftovers)
+			.writeInt(this.adoptions.size());
+		this.adoptions.forEach((owner, adoption) -> fields.writeLong(owner.number).writeBytes(adoption.encoded));
+	}
+
+	void readKept(FieldReader fields, Map<Long, O> owners) throws IOException {
+		this.earliest = fields.readLong();
+		this.latest = fields.readLong();
+		this.hasLeftovers = fields.readBoolean();
+		for (int count = fields.readInt(); count > 0; count--) {
+			O owner = Objects.requireNonNull(owners.get(fields.readLong()));
+			byte[] encoded = fields.readBytes();
+			this.adoptions.put(owner, new Adoption(SequenceBits.decode(encoded), encoded));
+		}
+	}
+
+	/** The records that an owner has adopted, also in the form that checkpoints store. */
+	record Adoption(SequenceBits sequences, byte[] encoded) {
 	}
 
 	/** The unfinished records of one owner. */

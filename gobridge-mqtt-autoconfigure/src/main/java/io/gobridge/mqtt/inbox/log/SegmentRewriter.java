@@ -14,14 +14,16 @@ import java.util.function.BiFunction;
 import io.gobridge.mqtt.store.FrameFile;
 
 /**
- * Replaces neighbouring segments by one new segment that holds their unfinished, readable
- * records. A rewrite reclaims space, removes damaged parts, and can move records to other
- * owners (the queues for which a record is kept). The records keep their sequence
- * numbers, and so their order.
+ * Replaces neighbouring segments by one new segment that holds their unfinished or kept,
+ * readable records. A rewrite reclaims space, removes damaged parts, and can move records
+ * to other owners (the queues for which a record is kept). The records keep their
+ * sequence numbers, and so their order.
  */
 public final class SegmentRewriter<O extends RecordOwner> {
 
 	private static final int FRAME_BYTES = 32 << 10;
+
+	private static final int LONGEST_RUN = 8;
 
 	private final InboxLog<O> log;
 
@@ -62,7 +64,7 @@ public final class SegmentRewriter<O extends RecordOwner> {
 	private static <O extends RecordOwner> List<Segment<O>> sparsest(InboxLog<O> log) {
 		return log.segments.values()
 			.stream()
-			.filter((segment) -> isIdle(log, segment) && isSparse(segment) && !segment.shares.isEmpty())
+			.filter((segment) -> isIdle(log, segment) && isSparse(log, segment) && !segment.shares.isEmpty())
 			.min(Comparator.comparingLong((segment) -> segment.unfinishedBytes()))
 			.stream()
 			.toList();
@@ -72,8 +74,12 @@ public final class SegmentRewriter<O extends RecordOwner> {
 		return !log.isActive(segment) && !segment.advancing;
 	}
 
-	private static boolean isSparse(Segment<?> segment) {
-		return 2 * segment.unfinishedBytes() <= segment.recordBytes;
+	private static <O extends RecordOwner> boolean isSparse(InboxLog<O> log, Segment<O> segment) {
+		return 2 * bytesToCopy(log, segment) <= segment.recordBytes;
+	}
+
+	private static <O extends RecordOwner> long bytesToCopy(InboxLog<O> log, Segment<O> segment) {
+		return log.keeps(segment) ? segment.recordBytes : segment.unfinishedBytes();
 	}
 
 	private static <O extends RecordOwner> List<Segment<O>> sparseRun(InboxLog<O> log) {
@@ -82,10 +88,10 @@ public final class SegmentRewriter<O extends RecordOwner> {
 		long bytes = 0;
 		boolean worthwhile = false;
 		for (Segment<O> segment : log.segments.values()) {
-			long unfinished = segment.unfinishedBytes();
-			boolean sparse = isSparse(segment);
+			long unfinished = bytesToCopy(log, segment);
+			boolean sparse = isSparse(log, segment);
 			boolean eligible = isIdle(log, segment) && (sparse || segment.length < segmentSize / 4);
-			boolean runIsFull = bytes + unfinished > segmentSize || run.size() == 8;
+			boolean runIsFull = bytes + unfinished > segmentSize || run.size() == LONGEST_RUN;
 			if (!eligible || runIsFull) {
 				if (worthwhile) {
 					break;
@@ -96,7 +102,9 @@ public final class SegmentRewriter<O extends RecordOwner> {
 			if (eligible && unfinished > 0) {
 				run.add(segment);
 				bytes += unfinished;
-				worthwhile |= sparse || run.size() > 1;
+				// Kept segments stay long, so joining each new one would copy their
+				// records many times.
+				worthwhile |= sparse || run.size() >= (log.keeps(segment) ? LONGEST_RUN : 2);
 			}
 		}
 		return worthwhile ? run : List.of();
@@ -121,6 +129,7 @@ public final class SegmentRewriter<O extends RecordOwner> {
 		this.log.install(target);
 		for (Segment<O> source : sources) {
 			this.log.remove(source);
+			this.log.owners.copied(source.first, source.last);
 			source.shares.keySet()
 				.forEach((owner) -> owner.retain(source.first, source.last,
 						this.handedOut.getOrDefault(owner, Set.of())));
@@ -153,7 +162,7 @@ public final class SegmentRewriter<O extends RecordOwner> {
 	 */
 	private int copy(InboxRecord<O> record, Segment<O> source, Segment<O> target, FrameFile file) throws IOException {
 		List<O> unfinished = record.unfinishedOwners();
-		if (unfinished.isEmpty()) {
+		if (unfinished.isEmpty() && record.sequence() < this.log.owners.keptFrom()) {
 			return 0;
 		}
 		byte[] value = source.value(record);
@@ -161,19 +170,21 @@ public final class SegmentRewriter<O extends RecordOwner> {
 			this.unreadable = true;
 			return 0;
 		}
-		List<O> owners = this.reassignment.apply(record.withOwners(unfinished), value);
-		for (O owner : owners) {
+		InboxRecord<O> copy = this.log.owners.copyOf(record,
+				this.reassignment.apply(record.withOwners(unfinished), value));
+		if (copy == null) {
+			return unfinished.size();
+		}
+		for (O owner : copy.owners()) {
 			if (owner.wasHandedOut(record.sequence())) {
 				this.handedOut.computeIfAbsent(owner, (absent) -> new HashSet<>()).add(record.sequence());
 			}
 		}
-		if (!owners.isEmpty()) {
-			this.records.add(record.withOwners(owners));
-			this.values.add(value);
-			this.buffered += record.size();
-			if (this.buffered >= FRAME_BYTES) {
-				flush(target, file);
-			}
+		this.records.add(copy);
+		this.values.add(value);
+		this.buffered += record.size();
+		if (this.buffered >= FRAME_BYTES) {
+			flush(target, file);
 		}
 		return unfinished.size();
 	}

@@ -6,7 +6,8 @@ package io.gobridge.mqtt.inbox.queue;
  * @param messages how many messages were selected
  * @param selection the selection, limited to the messages that the route had when the
  * count began
+ * @param handled how many of the messages are not in the backlog, but kept for replays
  */
-public record BacklogCount(long messages, BacklogSelection selection) {
+public record BacklogCount(long messages, BacklogSelection selection, long handled) {
 
 }

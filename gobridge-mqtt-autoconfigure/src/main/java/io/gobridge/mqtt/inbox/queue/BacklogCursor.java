@@ -51,6 +51,12 @@ public final class BacklogCursor {
 
 	private long budget;
 
+	/**
+	 * From this sequence number on, records of other routes and kept ones are visited
+	 * too.
+	 */
+	private LongSupplier allFrom = () -> Long.MAX_VALUE;
+
 	/** Creates a cursor that begins after a sequence number. */
 	public BacklogCursor(BacklogSelection selection, long after) {
 		this.selection = selection;
@@ -91,6 +97,11 @@ public final class BacklogCursor {
 		if (this.selection.endQueue() == Long.MAX_VALUE) {
 			this.selection = this.selection.endingAt(this.selection.endSequence(), number.getAsLong());
 		}
+	}
+
+	/** Lets the cursor visit every kept record in the segments of the selected time. */
+	void includeKept(QueueTable queues) {
+		this.allFrom = queues::keptFrom;
 	}
 
 	void restart() {
@@ -140,7 +151,11 @@ public final class BacklogCursor {
 		return null;
 	}
 
-	private static long lastSequence(Segment<InboxQueue> segment, List<InboxQueue> queues) {
+	private long lastSequence(Segment<InboxQueue> segment, List<InboxQueue> queues) {
+		if (segment.last() >= this.allFrom.getAsLong()
+				&& this.selection.overlaps(segment.earliest(), segment.latest())) {
+			return segment.last();
+		}
 		return queues.stream().mapToLong(segment::lastSequenceOf).max().orElse(-1);
 	}
 
@@ -155,7 +170,7 @@ public final class BacklogCursor {
 				throw new EOFException("A frame is damaged");
 			}
 			this.budget -= FRAME_COST + frame.list().length;
-			for (InboxRecord<InboxQueue> record : InboxRecord.decode(frame, queues)) {
+			for (InboxRecord<InboxQueue> record : segment.records(frame, queues)) {
 				if (record.sequence() >= this.selection.endSequence()) {
 					return Step.ENDED;
 				}
@@ -172,7 +187,8 @@ public final class BacklogCursor {
 	private boolean visit(InboxRecord<InboxQueue> record, Visitor visitor) throws IOException {
 		List<InboxQueue> owners = record.unfinishedOwners();
 		owners.removeIf((queue) -> !this.selection.includes(queue));
-		if (!owners.isEmpty() && !visitor.visit(record, owners, isSelected(record))) {
+		boolean wanted = !owners.isEmpty() || record.sequence() >= this.allFrom.getAsLong();
+		if (wanted && !visitor.visit(record, owners, isSelected(record))) {
 			return false;
 		}
 		this.position = record.sequence() + 1;

@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 import io.gobridge.mqtt.inbox.log.InboxLog;
@@ -69,7 +70,7 @@ public final class BacklogOperator {
 		}
 	}
 
-	private OperatedRoutes routes() {
+	OperatedRoutes routes() {
 		return Objects.requireNonNull(this.routes);
 	}
 
@@ -86,7 +87,7 @@ public final class BacklogOperator {
 
 	private void updateProgress(BacklogOrder order) {
 		synchronized (order) {
-			if (order.outcome() == null && order.action() != Action.DISCARD) {
+			if (order.outcome() == null && (order.action() == Action.MOVE || order.action() == Action.DEAD_LETTER)) {
 				order.progress(order.total() - stranded(order.route()));
 			}
 		}
@@ -142,7 +143,7 @@ public final class BacklogOperator {
 		order.accept();
 		try {
 			if (order.action() == Action.DISCARD) {
-				this.scheduler.hold(order.route());
+				this.orders.discardsFrom(order).forEach(this.scheduler::hold);
 				beginDiscard(order);
 			}
 			else if (order.action() == Action.MOVE) {
@@ -226,17 +227,19 @@ public final class BacklogOperator {
 
 	/** Ends an order. The next checkpoint stores its outcome. */
 	public void end(BacklogOrder order, boolean completed, @Nullable String message) {
-		this.host.run(() -> {
-			if (order.outcome() == null) {
-				this.host.applySettlements();
-				synchronized (order) {
-					updateProgress(order);
-					this.orders.end(order, new BacklogOrder.Outcome(completed, routes().now(), message));
-				}
-				routes().ended(order);
-				this.host.changed();
+		this.host.run(() -> endNow(order, completed, message));
+	}
+
+	void endNow(BacklogOrder order, boolean completed, @Nullable String message) {
+		if (order.outcome() == null) {
+			this.host.applySettlements();
+			synchronized (order) {
+				updateProgress(order);
+				this.orders.end(order, new BacklogOrder.Outcome(completed, routes().now(), message));
 			}
-		});
+			routes().ended(order);
+			this.host.changed();
+		}
 	}
 
 	/**
@@ -251,11 +254,24 @@ public final class BacklogOperator {
 		}
 	}
 
+	/** A task that completes its future, at once or in a later step of the inbox. */
+	public interface Request<T> {
+
+		void run(CompletableFuture<T> result) throws IOException;
+
+	}
+
 	/** The operations of the inbox that the {@link BacklogOperator} needs. */
 	public interface Host {
 
 		/** Runs a command on the thread of the inbox, unless the inbox is closed. */
 		void run(Runnable command);
+
+		/**
+		 * Runs a request on the thread of the inbox. Its future fails if the request
+		 * throws, or if the inbox closes first.
+		 */
+		<T> CompletableFuture<T> call(Request<T> request);
 
 		void applySettlements();
 

@@ -10,8 +10,9 @@ import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operator's request to discard, move or dead-letter the backlog of one route,
- * together with the progress of that request. Any thread may read an order.
+ * An operator's request to discard, move or dead-letter the backlog of one route, or to
+ * replay messages for it, together with the progress of that request. Any thread may read
+ * an order.
  */
 public final class BacklogOrder {
 
@@ -28,6 +29,9 @@ public final class BacklogOrder {
 	private final CompletableFuture<Void> stored = new CompletableFuture<>();
 
 	private volatile long done;
+
+	/** How many messages of a replay were removed before their turn. */
+	long missed;
 
 	private volatile @Nullable Outcome outcome;
 
@@ -113,6 +117,16 @@ public final class BacklogOrder {
 		return this.resumed;
 	}
 
+	/** Whether it also removes the kept messages that it selects, for all routes. */
+	boolean erases() {
+		return this.action == Action.DISCARD && this.selection.topicFilter() != null;
+	}
+
+	/** Whether this order is the replay to which the messages of a key belong. */
+	boolean isReplayOf(QueueKey key) {
+		return this.action == Action.REPLAY && key.replay() == this.startedAt.toEpochMilli();
+	}
+
 	boolean isRunning(Action action) {
 		return this.action == action && this.outcome == null;
 	}
@@ -149,6 +163,9 @@ public final class BacklogOrder {
 				.writeLong(outcome.at().toEpochMilli())
 				.writeText(outcome.message());
 		}
+		if (this.action == Action.REPLAY) {
+			fields.writeLong(this.missed);
+		}
 	}
 
 	static BacklogOrder read(FieldReader fields) {
@@ -157,7 +174,7 @@ public final class BacklogOrder {
 		String filter = fields.readOptionalText();
 		Instant olderThan = fields.readBoolean() ? Instant.ofEpochSecond(fields.readLong(), fields.readInt()) : null;
 		BacklogSelection selection = new BacklogSelection(route, (filter != null) ? TopicFilter.of(filter) : null,
-				olderThan, fields.readLong(), fields.readLong());
+				olderThan, fields.readLong(), fields.readLong(), null);
 		BacklogOrder order = new BacklogOrder(action, selection, fields.readOptionalText(), fields.readLong(),
 				Instant.ofEpochMilli(fields.readLong()));
 		order.done = fields.readLong();
@@ -165,6 +182,7 @@ public final class BacklogOrder {
 			order.outcome = new Outcome(fields.readBoolean(), Instant.ofEpochMilli(fields.readLong()),
 					fields.readOptionalText());
 		}
+		order.missed = (action == Action.REPLAY) ? fields.readLong() : 0;
 		order.resumed = true;
 		order.accepted = true;
 		order.stored.complete(null);
@@ -174,7 +192,7 @@ public final class BacklogOrder {
 	/** What is done with the messages. The names are stored, and must never change. */
 	public enum Action {
 
-		DISCARD, MOVE, DEAD_LETTER
+		DISCARD, MOVE, DEAD_LETTER, REPLAY
 
 	}
 

@@ -56,6 +56,25 @@ public final class BacklogScanner {
 		return submit(new CountScan(cursor));
 	}
 
+	/** Lets a plan choose its messages, and counts them. */
+	public CompletableFuture<BacklogCount> choose(ReplayPlan plan) {
+		return submit(new Scan<>(plan.cursor) {
+
+			@Override
+			public boolean visit(InboxRecord<InboxQueue> record, List<InboxQueue> owners, boolean selected)
+					throws IOException {
+				plan.visit(record);
+				return true;
+			}
+
+			@Override
+			BacklogCount finish(boolean stopped) {
+				return plan.count();
+			}
+
+		});
+	}
+
 	private <T> CompletableFuture<T> submit(Scan<T> scan) {
 		this.scans.add(scan);
 		if (this.closed) {
@@ -172,8 +191,13 @@ public final class BacklogScanner {
 
 		private long messages;
 
+		private long handled;
+
 		CountScan(BacklogCursor cursor) {
 			super(cursor);
+			if (cursor.selection().topicFilter() != null) {
+				cursor.includeKept(BacklogScanner.this.queues);
+			}
 		}
 
 		@Override
@@ -187,15 +211,18 @@ public final class BacklogScanner {
 
 		@Override
 		public boolean visit(InboxRecord<InboxQueue> record, List<InboxQueue> owners, boolean selected) {
-			if (selected) {
+			if (selected && !owners.isEmpty()) {
 				this.messages++;
+			}
+			else if (selected && BacklogScanner.this.queues.kept().isHandled(record)) {
+				this.handled++;
 			}
 			return true;
 		}
 
 		@Override
 		BacklogCount finish(boolean stopped) {
-			return new BacklogCount(this.messages, this.cursor.selection());
+			return new BacklogCount(this.messages + this.handled, this.cursor.selection(), this.handled);
 		}
 
 	}

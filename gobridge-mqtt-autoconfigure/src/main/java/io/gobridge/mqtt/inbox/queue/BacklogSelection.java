@@ -16,17 +16,25 @@ import org.jspecify.annotations.Nullable;
  * @param endSequence the message's sequence number must be below this number
  * @param endQueue the number of the message's queue must be below this number. This limit
  * leaves out messages that the route takes over later
+ * @param from for a replay, the earliest time at which the message may have arrived;
+ * otherwise {@code null}
  */
 public record BacklogSelection(String route, @Nullable TopicFilter topicFilter, @Nullable Instant olderThan,
-		long endSequence, long endQueue) {
+		long endSequence, long endQueue, @Nullable Instant from) {
 
 	/** Creates a selection with no limit on sequence or queue numbers. */
 	public static BacklogSelection of(String route, @Nullable TopicFilter topicFilter, @Nullable Instant olderThan) {
-		return new BacklogSelection(route, topicFilter, olderThan, Long.MAX_VALUE, Long.MAX_VALUE);
+		return new BacklogSelection(route, topicFilter, olderThan, Long.MAX_VALUE, Long.MAX_VALUE, null);
 	}
 
 	public BacklogSelection endingAt(long endSequence, long endQueue) {
-		return new BacklogSelection(this.route, this.topicFilter, this.olderThan, endSequence, endQueue);
+		return new BacklogSelection(this.route, this.topicFilter, this.olderThan, endSequence, endQueue, this.from);
+	}
+
+	/** The selection of a replay that begins at a time. */
+	public BacklogSelection since(Instant from) {
+		return new BacklogSelection(this.route, this.topicFilter, this.olderThan, this.endSequence, this.endQueue,
+				from);
 	}
 
 	boolean includes(QueueProgress queue) {
@@ -39,11 +47,16 @@ public record BacklogSelection(String route, @Nullable TopicFilter topicFilter, 
 	 * checked.
 	 */
 	boolean mayInclude(long sequence, long receivedAt) {
+		return sequence < this.endSequence && overlaps(receivedAt, receivedAt);
+	}
+
+	/** Whether any arrival time of an inclusive range is selected. */
+	boolean overlaps(long earliest, long latest) {
 		// Arrival times are truncated to milliseconds, so a message may have arrived up
 		// to a millisecond later. Select it only if even that time is not after
 		// olderThan.
-		return sequence < this.endSequence
-				&& (this.olderThan == null || !Instant.ofEpochMilli(receivedAt + 1).isAfter(this.olderThan));
+		return (this.olderThan == null || !Instant.ofEpochMilli(earliest + 1).isAfter(this.olderThan))
+				&& (this.from == null || Instant.ofEpochMilli(latest + 1).isAfter(this.from));
 	}
 
 	boolean matches(byte[] value) {

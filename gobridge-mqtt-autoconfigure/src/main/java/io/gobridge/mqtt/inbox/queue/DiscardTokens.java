@@ -15,10 +15,10 @@ import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Before a discard, an operator counts the messages and gets a token with which to
- * confirm it. This class issues and checks those tokens. A token carries a signature, so
- * this class need not store the tokens. A token is valid only for the selection that was
- * counted, and only while this inbox is open.
+ * Before a discard or a replay, an operator counts the messages and gets a token with
+ * which to confirm it. This class issues and checks those tokens. A token carries a
+ * signature, so this class need not store the tokens. A token is valid only for the
+ * selection that was counted, and only while this inbox is open.
  */
 public final class DiscardTokens {
 
@@ -32,7 +32,7 @@ public final class DiscardTokens {
 
 	public String issue(BacklogCount count) {
 		BacklogSelection selection = count.selection();
-		String numbers = Stream.of(count.messages(), selection.endSequence(), selection.endQueue())
+		String numbers = Stream.of(count.messages(), selection.endSequence(), selection.endQueue(), count.handled())
 			.map((number) -> Long.toString(number, RADIX))
 			.collect(Collectors.joining("-"));
 		TopicFilter filter = selection.topicFilter();
@@ -40,6 +40,7 @@ public final class DiscardTokens {
 			.writeText(selection.route())
 			.writeText((filter != null) ? filter.value() : null)
 			.writeText(Objects.toString(selection.olderThan(), null))
+			.writeText(Objects.toString(selection.from(), null))
 			.toByteArray();
 		return numbers + "-" + HexFormat.of().formatHex(sign(signed), 0, SIGNATURE_BYTES);
 	}
@@ -49,12 +50,13 @@ public final class DiscardTokens {
 	 * for this selection.
 	 */
 	public @Nullable BacklogCount redeem(String token, BacklogSelection selection) {
-		if (!token.matches("([0-9a-z]{1,12}-){3}[0-9a-f]+")) {
+		if (!token.matches("([0-9a-z]{1,12}-){4}[0-9a-f]+")) {
 			return null;
 		}
 		String[] parts = token.split("-", -1);
 		BacklogCount count = new BacklogCount(Long.parseLong(parts[0], RADIX),
-				selection.endingAt(Long.parseLong(parts[1], RADIX), Long.parseLong(parts[2], RADIX)));
+				selection.endingAt(Long.parseLong(parts[1], RADIX), Long.parseLong(parts[2], RADIX)),
+				Long.parseLong(parts[3], RADIX));
 		return issue(count).equals(token) ? count : null;
 	}
 

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.IdentityHashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -155,6 +156,17 @@ public final class InboxAppender {
 
 	public boolean isEmpty() {
 		return this.pending.isEmpty() && this.deadLetters.isEmpty();
+	}
+
+	/** Roughly the size of the next batch, if there is room for it. */
+	public long nextBatchBytes() {
+		long bytes = 0;
+		for (Deque<PendingAppend> line : List.of(this.deadLetters, this.pending)) {
+			for (Iterator<PendingAppend> next = line.iterator(); next.hasNext() && bytes < FRAME_BYTES;) {
+				bytes += next.next().size();
+			}
+		}
+		return bytes;
 	}
 
 	public boolean hasDeadLetters() {
@@ -442,7 +454,7 @@ public final class InboxAppender {
 		 * The estimated size on disk. The estimate for a QoS 0 message is too high on
 		 * purpose, so that QoS 0 never exceeds its documented share of the inbox.
 		 */
-		private long size() {
+		public long size() {
 			int lists = isQos0() ? 1 + this.keys.size() : 1;
 			return (long) lists * InboxRecord.LIST_BYTES + this.message.estimatedSize();
 		}

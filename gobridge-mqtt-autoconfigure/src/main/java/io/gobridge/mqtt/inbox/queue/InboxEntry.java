@@ -2,6 +2,7 @@ package io.gobridge.mqtt.inbox.queue;
 
 import java.util.Objects;
 
+import io.gobridge.mqtt.deadletter.StoredDelivery;
 import io.gobridge.mqtt.inbox.log.InboxRecord;
 import io.gobridge.mqtt.inbox.log.RecordOwner;
 import io.gobridge.mqtt.message.MqttDelivery;
@@ -40,6 +41,9 @@ public final class InboxEntry {
 	/** The bytes that the reader has borrowed from an overdraft for this entry. */
 	int overdrawn;
 
+	/** Whether its route has made it a dead letter or a stored retry. */
+	volatile boolean givenUp;
+
 	private final QueueKey key;
 
 	/**
@@ -59,7 +63,7 @@ public final class InboxEntry {
 		this.size = record.size();
 		this.receivedAt = record.receivedAt();
 		this.weight = weightOf(delivery.estimatedSize());
-		this.delivery = delivery;
+		this.delivery = key.isReplay() ? StoredDelivery.of(delivery).replayedBy(key.replay()) : delivery;
 	}
 
 	/** The heap that the entry of a message of this size takes. */
@@ -78,6 +82,14 @@ public final class InboxEntry {
 	@Nullable String topicIfHeld() {
 		MqttDelivery held = this.delivery;
 		return (held != null) ? held.topic() : null;
+	}
+
+	/**
+	 * Says that the message has become a dead letter or a stored retry, so that the
+	 * route's replays leave it out. Call it before the entry is settled.
+	 */
+	public void giveUp() {
+		this.givenUp = true;
 	}
 
 	public QueueKey key() {

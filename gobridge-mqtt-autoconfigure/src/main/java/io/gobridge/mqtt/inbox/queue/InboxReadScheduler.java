@@ -271,6 +271,7 @@ public final class InboxReadScheduler {
 	 * records to a queue or remove records from it.
 	 */
 	public void rewritten() {
+		this.readAhead.forgetFrame();
 		for (List<InboxReader> readers : this.open.values()) {
 			for (InboxReader reader : readers) {
 				reader.behind = reader.hasUnread();
@@ -280,6 +281,9 @@ public final class InboxReadScheduler {
 	}
 
 	public void finish(InboxEntry entry) {
+		if (entry.givenUp) {
+			this.queues.kept().note(entry.sequence, KeptMessages.Fate.GIVEN_UP, entry.key().route());
+		}
 		this.log.finish(entry.owner, entry.sequence, entry.size, entry.receivedAt);
 	}
 

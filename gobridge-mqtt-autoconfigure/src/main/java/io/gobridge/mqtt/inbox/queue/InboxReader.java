@@ -409,7 +409,7 @@ public final class InboxReader {
 		putBack();
 	}
 
-	private void putBack() {
+	void putBack() {
 		// Set first, so that the reader never seems exhausted.
 		this.behind = true;
 		// Lock out poll(). An entry that was polled during this loop would overtake the

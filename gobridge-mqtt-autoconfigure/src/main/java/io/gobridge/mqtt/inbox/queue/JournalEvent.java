@@ -24,7 +24,10 @@ enum JournalEvent {
 	/** The handler's call with the message has ended. */
 	RETURNED(3),
 
-	/** The message is settled. */
+	/**
+	 * The message is settled. If it is kept and was given up, an entry with the negated
+	 * number of the queue comes first, which releases without a retention ignore.
+	 */
 	FINISHED(4),
 
 	/** The message was in a handler when the process crashed. */

@@ -112,8 +112,11 @@ public final class JournalReplay {
 	}
 
 	private void noteFinished(Subject subject) {
-		InboxQueue queue = this.queues.find(subject.queue());
-		if (queue != null && queue.isUnfinished(subject.sequence())) {
+		InboxQueue queue = this.queues.find(Math.abs(subject.queue()));
+		if (queue != null && subject.queue() < 0) {
+			this.queues.kept().note(subject.sequence(), KeptMessages.Fate.GIVEN_UP, queue.key.route());
+		}
+		else if (queue != null && queue.isUnfinished(subject.sequence())) {
 			this.finished.computeIfAbsent(queue, (absent) -> new TreeSet<>()).add(subject.sequence());
 		}
 	}
@@ -133,7 +136,7 @@ public final class JournalReplay {
 			if (frame == null) {
 				throw new IOException(segment.path.getFileName() + " is damaged");
 			}
-			for (InboxRecord<InboxQueue> record : InboxRecord.decode(frame, this.queues)) {
+			for (InboxRecord<InboxQueue> record : segment.records(frame, this.queues)) {
 				finish(record);
 				next = record.sequence() + 1;
 			}

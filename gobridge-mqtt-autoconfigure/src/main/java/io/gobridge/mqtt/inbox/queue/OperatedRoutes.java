@@ -19,6 +19,9 @@ public interface OperatedRoutes {
 	 */
 	Set<Long> withdraw(String route, LongPredicate chosen);
 
+	/** Like {@link #withdraw}, for messages that are not discarded. */
+	Set<Long> takeBack(String route, LongPredicate chosen);
+
 	void discarded(long messages);
 
 	void ended(BacklogOrder order);

@@ -179,6 +179,13 @@ public final class ProgressJournal {
 		}
 	}
 
+	/** Records that a kept message was given up, if so. Call it before it is finished. */
+	public void noteIfGivenUp(InboxEntry entry, long keptFrom) {
+		if (entry.givenUp && entry.sequence >= keptFrom) {
+			this.recording.run(() -> add(JournalEvent.FINISHED, -entry.owner.number, entry.sequence));
+		}
+	}
+
 	private void record(JournalEvent event, InboxEntry entry) {
 		this.recording.lock();
 		try {

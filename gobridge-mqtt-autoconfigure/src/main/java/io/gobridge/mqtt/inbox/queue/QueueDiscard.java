@@ -18,6 +18,10 @@ import io.gobridge.mqtt.inbox.log.SegmentRewriter;
  * room on the disk. To finish a record further back, the queue would have to move its
  * read position there, and keep the number of each skipped record in memory. So the
  * segment is rewritten without the record instead, unless the rewrite keeps failing.
+ * <p>
+ * The segment of a {@linkplain KeptMessages kept} record is always rewritten, so that the
+ * notes for replays do not pile up in memory. A discard with a topic filter erases the
+ * kept records for all routes.
  */
 final class QueueDiscard implements BacklogCursor.Visitor {
 
@@ -66,6 +70,9 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 	/** How many records the current rewrite has dropped. */
 	private long dropped;
 
+	/** How many handled records the current rewrite has erased. */
+	private long erased;
+
 	QueueDiscard(InboxLog<InboxQueue> log, QueueTable queues, BacklogOrder order, OperatedRoutes routes,
 			Runnable applySettlements) {
 		this.log = log;
@@ -74,6 +81,9 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 		this.routes = routes;
 		this.applySettlements = applySettlements;
 		this.cursor = new BacklogCursor(order.selection(), 0);
+		if (order.erases()) {
+			this.cursor.includeKept(queues);
+		}
 	}
 
 	BacklogOrder order() {
@@ -133,6 +143,12 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 		if (selected && owners.stream().anyMatch((queue) -> needsRewrite(queue, sequence))) {
 			return false;
 		}
+		if (selected && isToBeErased(record)) {
+			if (mayRewrite()) {
+				return false;
+			}
+			this.order.progress(this.order.done() + erase(record, owners.isEmpty()));
+		}
 		boolean finished = false;
 		for (InboxQueue queue : owners) {
 			if (!queue.wasHandedOut(sequence)) {
@@ -144,6 +160,7 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 				}
 			}
 			if (selected && queue.isUnread(sequence)) {
+				noteDiscarded(sequence);
 				this.log.finish(queue, sequence, record.size(), record.receivedAt());
 				finished = true;
 			}
@@ -158,7 +175,23 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 	}
 
 	private boolean needsRewrite(InboxQueue queue, long sequence) {
-		return this.blocked.contains(queue) && !queue.wasHandedOut(sequence);
+		boolean kept = sequence >= this.queues.keptFrom() && mayRewrite();
+		return (kept || this.blocked.contains(queue)) && !queue.wasHandedOut(sequence);
+	}
+
+	private boolean isToBeErased(InboxRecord<InboxQueue> record) {
+		return this.order.erases() && this.queues.kept().lacksErasure(record);
+	}
+
+	/** Erases a record, and returns 1 if it was counted as a handled message. */
+	private int erase(InboxRecord<InboxQueue> record, boolean outsideBacklog) {
+		boolean handled = outsideBacklog && this.queues.kept().isHandled(record);
+		this.queues.kept().note(record.sequence(), KeptMessages.Fate.ERASED, "");
+		return handled ? 1 : 0;
+	}
+
+	private void noteDiscarded(long sequence) {
+		this.queues.kept().note(sequence, KeptMessages.Fate.DISCARDED, this.order.route());
 	}
 
 	private boolean mayRewrite() {
@@ -168,6 +201,7 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 	/** Rewrites the segment at which the last step has stopped. */
 	void rewrite() throws IOException {
 		this.dropped = 0;
+		this.erased = 0;
 		try {
 			new SegmentRewriter<>(this.log, this::remainingOwners).run(List.of(this.cursor.segment()));
 		}
@@ -182,14 +216,25 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 			}
 			throw ex;
 		}
+		finally {
+			// The notes of the erased records take effect even if the rewrite has failed.
+			this.order.progress(this.order.done() + this.erased);
+		}
 		this.failedRewrites = 0;
 		count(this.dropped);
 	}
 
 	private List<InboxQueue> remainingOwners(InboxRecord<InboxQueue> record, byte[] value) {
+		BacklogSelection selection = this.order.selection();
 		List<InboxQueue> owners = new ArrayList<>(record.owners());
-		if (owners.removeIf((queue) -> queue.isUnread(record.sequence())
-				&& this.order.selection().includes(queue, record, value))) {
+		if (!selection.mayInclude(record.sequence(), record.receivedAt()) || !selection.matches(value)) {
+			return owners;
+		}
+		if (isToBeErased(record)) {
+			this.erased += erase(record, owners.stream().noneMatch(selection::includes));
+		}
+		if (owners.removeIf((queue) -> queue.isUnread(record.sequence()) && selection.includes(queue))) {
+			noteDiscarded(record.sequence());
 			this.dropped++;
 		}
 		return owners;
@@ -207,6 +252,7 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 		this.applySettlements.run();
 		for (InUse record : this.inUse) {
 			if (!kept.contains(record.sequence) && record.queue.isUnfinished(record.sequence)) {
+				noteDiscarded(record.sequence);
 				this.log.finish(record.queue, record.sequence, record.size, record.receivedAt);
 				count(1);
 			}

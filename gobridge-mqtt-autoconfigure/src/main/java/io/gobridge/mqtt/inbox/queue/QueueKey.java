@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
+import io.gobridge.mqtt.deadletter.StoredDelivery;
 import io.gobridge.mqtt.store.FieldReader;
 import io.gobridge.mqtt.store.FieldWriter;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * filter with the route, and their ids follow. In format 2, the number is -1, and
  * {@link #registeredAt()} and {@link #since()} follow with 64 bits each. Then come the
  * ids of the {@link #earlierOwners()}. If a key has no tick of registration, format 2 has
- * the number 0 instead, and nothing follows.
+ * the number 0 instead, and nothing follows. The key of a replay ends with its number.
  */
 public final class QueueKey {
 
@@ -59,14 +60,16 @@ public final class QueueKey {
 
 	private final Predicate<QueueKey> contested;
 
+	private final long replay;
+
 	private byte @Nullable [] encoded;
 
 	private QueueKey(Kind kind, String route, List<String> filters, boolean declared) {
-		this(kind, route, filters, declared, 0, 0, Set.of(), UNCONTESTED);
+		this(kind, route, filters, declared, 0, 0, Set.of(), UNCONTESTED, StoredDelivery.NO_REPLAY);
 	}
 
 	private QueueKey(Kind kind, String route, List<String> filters, boolean declared, long registeredAt, long since,
-			Set<String> earlierOwners, Predicate<QueueKey> contested) {
+			Set<String> earlierOwners, Predicate<QueueKey> contested, long replay) {
 		this.kind = kind;
 		this.route = route;
 		this.filters = List.copyOf(filters);
@@ -75,6 +78,7 @@ public final class QueueKey {
 		this.since = since;
 		this.earlierOwners = earlierOwners;
 		this.contested = contested;
+		this.replay = replay;
 	}
 
 	/**
@@ -88,7 +92,8 @@ public final class QueueKey {
 
 	static QueueKey registered(String route, List<String> filters, boolean declared, long tick,
 			Predicate<QueueKey> contested) {
-		return new QueueKey(Kind.ROUTE, route, filters, declared, tick, tick, Set.of(), contested);
+		return new QueueKey(Kind.ROUTE, route, filters, declared, tick, tick, Set.of(), contested,
+				StoredDelivery.NO_REPLAY);
 	}
 
 	/** The key of the reader that turns a route's stranded messages into dead letters. */
@@ -153,12 +158,33 @@ public final class QueueKey {
 		owners.add(source.route);
 		owners.addAll(earlierIds);
 		return new QueueKey(this.kind, this.route, this.filters, this.declared, this.registeredAt, source.since, owners,
-				UNCONTESTED);
+				UNCONTESTED, source.replay);
 	}
 
 	QueueKey at(long registeredAt, long since) {
 		return new QueueKey(this.kind, this.route, this.filters, this.declared, registeredAt, since, this.earlierOwners,
-				UNCONTESTED);
+				UNCONTESTED, this.replay);
+	}
+
+	/** The key under which this key's route gets the messages of a replay. */
+	QueueKey replaying(long replay) {
+		return new QueueKey(this.kind, this.route, this.filters, this.declared, this.registeredAt, this.since,
+				this.earlierOwners, UNCONTESTED, replay);
+	}
+
+	public boolean isReplay() {
+		return this.replay != StoredDelivery.NO_REPLAY;
+	}
+
+	/** The number of the replay: when it began, in milliseconds of the epoch. */
+	long replay() {
+		return this.replay;
+	}
+
+	/** The route of an encoded key, or an empty string if the key is not a route's. */
+	static String routeOf(byte[] encoded) {
+		FieldReader fields = new FieldReader(encoded);
+		return (fields.readByte() == Kind.ROUTE.code) ? fields.readText() : "";
 	}
 
 	/**
@@ -185,7 +211,7 @@ public final class QueueKey {
 				writeTexts(fields.writeInt(TICKS).writeLong(this.registeredAt).writeLong(this.since),
 						this.earlierOwners);
 			}
-			known = fields.toByteArray();
+			known = (isReplay() ? fields.writeLong(this.replay) : fields).toByteArray();
 			this.encoded = known;
 		}
 		return known;
@@ -205,7 +231,8 @@ public final class QueueKey {
 		int count = fields.readInt();
 		if (count == TICKS) {
 			return new QueueKey(kind, route, filters, declared, fields.readLong(), fields.readLong(),
-					new TreeSet<>(readTexts(fields)), UNCONTESTED);
+					new TreeSet<>(readTexts(fields)), UNCONTESTED,
+					fields.hasRemaining() ? fields.readLong() : StoredDelivery.NO_REPLAY);
 		}
 		Stream.generate(fields::readText).limit(count).forEach(peers::add);
 		return new QueueKey(kind, route, filters, declared);

@@ -245,6 +245,28 @@ class QueueProgress extends RecordOwner {
 		this.handedOut.clear();
 	}
 
+	/** Makes the records unread again that were taken away from the reader's consumer. */
+	void putBackAllExcept(Set<Long> inUse) {
+		List.copyOf(this.handedOut.values())
+			.stream()
+			.filter((entry) -> !inUse.contains(entry.sequence))
+			.forEach(this::putBack);
+		for (long sequence = this.parked.first(); sequence < Long.MAX_VALUE; sequence = this.parked
+			.ceiling(sequence + 1)) {
+			if (!inUse.contains(sequence)) {
+				this.parked.remove(sequence);
+				this.returned.put(sequence);
+			}
+		}
+	}
+
+	/** Counts all records as finished, so that a late settlement has no effect. */
+	void finishAll() {
+		detach();
+		this.returned.clear();
+		this.next = Long.MAX_VALUE;
+	}
+
 	/**
 	 * Writes {@link #next}, and the sequence numbers of the unfinished records before it.
 	 */

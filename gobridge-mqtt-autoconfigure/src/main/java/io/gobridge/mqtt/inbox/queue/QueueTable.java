@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
+import io.gobridge.mqtt.inbox.log.InboxRecord;
 import io.gobridge.mqtt.inbox.log.OwnerTable;
 import io.gobridge.mqtt.store.FieldReader;
 import io.gobridge.mqtt.store.FieldWriter;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * marker -1, the {@link RouteHistory}, and the count of queues. Each queue then has its
  * number, its {@link QueueKey} and its {@link QueueProgress}. If there are
  * {@link BacklogOrder orders}, the checkpoint ends with a trailer: the version of their
- * format (1), their count, and each order.
+ * format, their count, and each order. With a retention, the {@link KeptMessages} follow.
  */
 public final class QueueTable implements OwnerTable<InboxQueue> {
 
@@ -35,6 +36,8 @@ public final class QueueTable implements OwnerTable<InboxQueue> {
 	private final RouteHistory history = new RouteHistory();
 
 	private final BacklogOrderBook orders = new BacklogOrderBook();
+
+	private final KeptMessages kept = new KeptMessages(this::find, this.orders);
 
 	private final Map<Long, InboxQueue> byNumber = new ConcurrentSkipListMap<>();
 
@@ -50,6 +53,25 @@ public final class QueueTable implements OwnerTable<InboxQueue> {
 
 	public RouteHistory history() {
 		return this.history;
+	}
+
+	public KeptMessages kept() {
+		return this.kept;
+	}
+
+	@Override
+	public long keptFrom() {
+		return this.kept.from();
+	}
+
+	@Override
+	public @Nullable InboxRecord<InboxQueue> copyOf(InboxRecord<InboxQueue> record, List<InboxQueue> owners) {
+		return this.kept.copyOf(record, owners);
+	}
+
+	@Override
+	public void copied(long first, long last) {
+		this.kept.copied(first, last);
 	}
 
 	public BacklogOrderBook orders() {
@@ -125,8 +147,9 @@ public final class QueueTable implements OwnerTable<InboxQueue> {
 		for (InboxQueue queue : all()) {
 			long messages = queue.backlog();
 			if (messages > 0) {
-				backlogs.add(new QueueBacklog(queue.key, messages, Instant.ofEpochMilli(queue.oldest()),
-						queue.reader != null));
+				// Replayed messages have waited only since their replay began.
+				long oldest = queue.key.isReplay() ? queue.key.replay() : queue.oldest();
+				backlogs.add(new QueueBacklog(queue.key, messages, Instant.ofEpochMilli(oldest), queue.reader != null));
 			}
 		}
 		return backlogs;
@@ -177,12 +200,17 @@ public final class QueueTable implements OwnerTable<InboxQueue> {
 
 	@Override
 	public void writeTrailer(FieldWriter checkpoint) {
-		this.orders.write(checkpoint);
+		if (this.orders.write(checkpoint, keptFrom() != KEEPS_NONE)) {
+			this.kept.write(checkpoint);
+		}
 	}
 
 	@Override
 	public void readTrailer(FieldReader checkpoint, Path directory) {
 		this.orders.read(checkpoint, directory);
+		if (checkpoint.hasRemaining()) {
+			this.kept.read(checkpoint);
+		}
 	}
 
 	@Override

@@ -79,6 +79,11 @@ final class ReadAhead {
 		}
 	}
 
+	/** Empties the cache, since the records of a frame may have other owners now. */
+	void forgetFrame() {
+		this.lastFrame = null;
+	}
+
 	void remove(InboxReader reader) {
 		this.behind.remove(reader);
 	}
@@ -237,7 +242,7 @@ final class ReadAhead {
 			}
 			FrameFile.Frame frame = this.segment.frameAt(this.offset);
 			ReadAhead.this.lastFrame = (frame != null) ? new DecodedFrame(this.segment, this.offset, frame.end(),
-					frame.list().length, InboxRecord.decode(frame, ReadAhead.this.queues)) : null;
+					frame.list().length, this.segment.records(frame, ReadAhead.this.queues)) : null;
 			return ReadAhead.this.lastFrame;
 		}
 

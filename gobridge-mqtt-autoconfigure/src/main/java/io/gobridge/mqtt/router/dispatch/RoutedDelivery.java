@@ -989,6 +989,9 @@ public final class RoutedDelivery implements LaneTask, DeferredAcknowledgment.Ta
 		releaseCharge();
 		if (this.settlement != null) {
 			try {
+				if (outcome == ArrivalOutcome.DEAD_LETTERED || outcome == ArrivalOutcome.RETRY_LATER) {
+					this.settlement.givenUp();
+				}
 				this.recovery.released(this);
 			}
 			finally {

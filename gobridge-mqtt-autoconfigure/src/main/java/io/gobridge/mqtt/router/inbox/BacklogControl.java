@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongPredicate;
@@ -25,10 +26,14 @@ import io.gobridge.mqtt.inbox.queue.DiscardTokens;
 import io.gobridge.mqtt.inbox.queue.OperatedRoutes;
 import io.gobridge.mqtt.inbox.queue.QueueBacklog;
 import io.gobridge.mqtt.inbox.queue.QueueKey;
+import io.gobridge.mqtt.inbox.queue.ReplayOperator;
+import io.gobridge.mqtt.inbox.queue.ReplayPlan;
+import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.traffic.ArrivalOutcome;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.topic.TopicFilter;
+import io.gobridge.mqtt.topic.TopicTrie;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -158,6 +163,49 @@ public final class BacklogControl {
 	}
 
 	/**
+	 * Prepares one {@link #count} or {@link #replay} of kept messages.
+	 * @throws IllegalStateException if no messages are kept, or the route is not running
+	 */
+	public ReplayPlan plan(BacklogSelection selection) {
+		if (this.context.settings().inbox().retention() == null) {
+			throw new IllegalStateException("The inbox keeps no handled messages. Set " + this.context.keys().common()
+					+ "inbox.retention, so that later messages can be replayed");
+		}
+		RouteFeed feed = feedsOf(selection.route()).stream()
+			.filter((any) -> !any.isLeaving())
+			.findFirst()
+			.orElseThrow(() -> new IllegalStateException("The route does not exist, so it cannot get a replay"));
+		RouteRegistration route = feed.dispatch.route().registration();
+		Set<String> ids = new HashSet<>(route.formerly());
+		ids.add(route.id());
+		TopicTrie.Builder<Boolean> builder = TopicTrie.builder();
+		route.routedFilters().forEach((filter) -> builder.add(filter, true));
+		TopicTrie<Boolean> filters = builder.build();
+		return this.inbox.replays()
+			.plan(selection, new ReplayPlan.Target(feed.key, ids, (topic) -> !filters.match(topic).isEmpty()));
+	}
+
+	public CompletableFuture<BacklogCount> count(ReplayPlan plan) {
+		return scanner().choose(plan);
+	}
+
+	/** See {@link ReplayOperator#start}. */
+	public CompletableFuture<BacklogOrder> replay(ReplayPlan plan) {
+		CompletableFuture<BacklogOrder> started = this.inbox.replays().start(plan);
+		started.thenAccept(this::announce);
+		return started;
+	}
+
+	/** See {@link ReplayOperator#stop}. */
+	public CompletableFuture<BacklogOrder> stopReplay(String route) {
+		return this.inbox.replays().stop(route);
+	}
+
+	private void announce(BacklogOrder order) {
+		logger.warn("Session '{}': an operator has asked for {}", session(), describe(order));
+	}
+
+	/**
 	 * Orders that a stranded backlog goes to another route.
 	 * @throws IllegalStateException if another order for the route has not ended
 	 */
@@ -181,7 +229,7 @@ public final class BacklogControl {
 	private BacklogOrder submit(Action action, BacklogSelection selection, @Nullable String target, long total) {
 		BacklogOrder order = new BacklogOrder(action, selection, target, total, this.context.clock().now());
 		order.stored().thenRun(() -> {
-			logger.warn("Session '{}': an operator has asked for {}", session(), describe(order));
+			announce(order);
 			if (action == Action.MOVE) {
 				this.context.loop().execute(this.sortAgain);
 			}
@@ -194,9 +242,13 @@ public final class BacklogControl {
 		String messages = order.total() + " messages of route '" + order.route() + "'";
 		TopicFilter filter = order.selection().topicFilter();
 		Instant olderThan = order.selection().olderThan();
+		Instant from = order.selection().from();
 		return switch (order.action()) {
-			case DISCARD ->
-				"discarding " + messages + ((filter != null) ? " on " + LogText.escaped(filter.value()) : "")
+			case DISCARD,
+					REPLAY ->
+				((order.action() == Action.DISCARD) ? "discarding " : "replaying ") + messages
+						+ ((filter != null) ? " on " + LogText.escaped(filter.value()) : "")
+						+ ((from != null) ? " since " + from : "")
 						+ ((olderThan != null) ? " from before " + olderThan : "");
 			case MOVE -> "moving " + messages + " to route '" + order.target() + "'";
 			case DEAD_LETTER -> "turning " + messages + " into dead letters";
@@ -208,6 +260,7 @@ public final class BacklogControl {
 			case DISCARD -> "were discarded";
 			case MOVE -> "were moved to route '" + order.target() + "'";
 			case DEAD_LETTER -> "have become dead letters";
+			case REPLAY -> "were replayed";
 		};
 		if (outcome.message() == null) {
 			logger.info("Session '{}': {} messages for route '{}' {}", session(), order.done(), order.route(), done);
@@ -237,9 +290,19 @@ public final class BacklogControl {
 
 		@Override
 		public Set<Long> withdraw(String route, LongPredicate chosen) {
-			Set<Long> kept = new HashSet<>();
-			feedsOf(route).forEach((feed) -> kept.addAll(feed.withdraw(chosen, false).kept()));
+			Set<Long> kept = withdraw(route, chosen, ArrivalOutcome.DISCARDED);
 			this.spared.computeIfAbsent(route, (absent) -> ConcurrentHashMap.newKeySet()).addAll(kept);
+			return kept;
+		}
+
+		@Override
+		public Set<Long> takeBack(String route, LongPredicate chosen) {
+			return withdraw(route, chosen, ArrivalOutcome.PENDING);
+		}
+
+		private Set<Long> withdraw(String route, LongPredicate chosen, ArrivalOutcome outcome) {
+			Set<Long> kept = new HashSet<>();
+			feedsOf(route).forEach((feed) -> kept.addAll(feed.withdraw(chosen, outcome).kept()));
 			return kept;
 		}
 
@@ -252,8 +315,8 @@ public final class BacklogControl {
 		public void ended(BacklogOrder order) {
 			BacklogOrder.Outcome outcome = Objects.requireNonNull(order.outcome());
 			report(order, outcome);
-			Set<Long> kept = Objects.requireNonNullElse(this.spared.remove(order.route()), Set.of());
-			if (order.action() == Action.DISCARD && outcome.completed()) {
+			if (order.action() == Action.DISCARD) {
+				Set<Long> kept = Objects.requireNonNullElse(this.spared.remove(order.route()), Set.of());
 				feedsOf(order.route()).forEach((feed) -> feed.dispatch.traffic()
 					.withdrawn(
 							(sequence, topic, receivedAt) -> !kept.contains(sequence)

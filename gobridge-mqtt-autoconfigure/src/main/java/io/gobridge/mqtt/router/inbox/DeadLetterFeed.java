@@ -156,6 +156,9 @@ final class DeadLetterFeed {
 		this.answers++;
 		if (letter != null) {
 			this.written++;
+			if (entry.key().kind() == QueueKey.Kind.ROUTE) {
+				entry.giveUp();
+			}
 			this.reader.settle(entry);
 			this.routing.inbox().flushJournalSoon();
 			// A buffered dead letter was already logged when its message was given up.

@@ -45,6 +45,9 @@ final class InboxReceipt implements Settlement {
 	/** Whether its handler was allowed to begin. */
 	boolean begun;
 
+	/** Whether the message has become a dead letter or a stored retry. */
+	volatile boolean givenUp;
+
 	/**
 	 * Whether the current call had to go through {@link SuspectSlot}, because the message
 	 * may have caused a crash. Only the thread of that call uses this field.
@@ -129,6 +132,11 @@ final class InboxReceipt implements Settlement {
 	@Override
 	public boolean isOwed() {
 		return this.feed.isOpen();
+	}
+
+	@Override
+	public void givenUp() {
+		this.givenUp = true;
 	}
 
 	@Override

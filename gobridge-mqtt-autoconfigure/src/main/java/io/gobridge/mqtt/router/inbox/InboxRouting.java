@@ -185,11 +185,10 @@ public final class InboxRouting {
 		this.enabled = enabled;
 		this.backlogCheck = new BacklogCheck(context);
 		this.holdPool = settings.memory().heldKeys().newShare();
-		this.inbox = Inbox.open(
-				new InboxSettings(settings.session(), directory, settings.inbox().maxSize(), settings.routeWindow(),
-						settings.memory().routeWindows(), settings.memory()::frameLimit,
-						(time) -> LockSupport.parkNanos(context.clock().realTime(time).toNanos()), failover,
-						context.statistics()::damaged),
+		this.inbox = Inbox.open(new InboxSettings(settings.session(), directory, settings.inbox().maxSize(),
+				settings.routeWindow(), settings.memory().routeWindows(), settings.memory()::frameLimit,
+				(time) -> LockSupport.parkNanos(context.clock().realTime(time).toNanos()), failover,
+				context.statistics()::damaged, enabled ? settings.inbox().retention() : null, context.clock()::now),
 				executor, context.loop(), context.ports().degradations(), this::changed);
 		for (RouteHistory.Period period : this.inbox.history().periods()) {
 			for (String filter : period.filters()) {
@@ -652,7 +651,8 @@ public final class InboxRouting {
 		return new InboxSnapshot(this.inbox.bytes(), this.context.settings().inbox().maxSize(),
 				BacklogCheck.count(backlogs, QueueKey.Kind.COVERED, QueueKey.Kind.UNMATCHED, QueueKey.Kind.GIVEN_UP,
 						QueueKey.Kind.DEAD_LETTER),
-				this.backlogCheck.byRoute(backlogs));
+				this.backlogCheck.byRoute(backlogs), this.context.settings().inbox().retention(),
+				this.inbox.oldestKept());
 	}
 
 	/**

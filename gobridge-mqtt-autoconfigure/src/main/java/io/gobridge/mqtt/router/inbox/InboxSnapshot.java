@@ -1,6 +1,10 @@
 package io.gobridge.mqtt.router.inbox;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
+
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a session's inbox, which stores received messages until they are handled.
@@ -10,6 +14,10 @@ import java.util.Map;
  * @param maxBytes the size at which it takes no more messages
  * @param unrouted how many messages wait for a route, or to become dead letters
  * @param routes the routes that have a backlog, by id
+ * @param retention how long handled messages are kept, or {@code null} for not at all
+ * @param oldestKept when the oldest message that a replay can get arrived, if there is
+ * one
  */
-public record InboxSnapshot(long bytes, long maxBytes, long unrouted, Map<String, RouteBacklog> routes) {
+public record InboxSnapshot(long bytes, long maxBytes, long unrouted, Map<String, RouteBacklog> routes,
+		@Nullable Duration retention, @Nullable Instant oldestKept) {
 }

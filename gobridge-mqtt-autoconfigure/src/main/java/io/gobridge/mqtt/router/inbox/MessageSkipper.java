@@ -25,6 +25,7 @@ import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 import io.gobridge.mqtt.router.failure.DeadLetterWriter;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterStatistics.FailureOutcome;
+import io.gobridge.mqtt.router.traffic.ArrivalOutcome;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.Remedies;
@@ -209,7 +210,7 @@ public final class MessageSkipper {
 		private boolean withdraw() {
 			boolean settling = false;
 			for (RouteFeed feed : this.routing.feedsOf(this.route)) {
-				Withdrawal withdrawal = feed.withdraw((other) -> other == this.sequence, true);
+				Withdrawal withdrawal = feed.withdraw((other) -> other == this.sequence, ArrivalOutcome.DEAD_LETTERED);
 				settling |= !withdrawal.kept().isEmpty();
 				this.deliveries.addAll(withdrawal.deliveries());
 				withdrawal.deliveries().forEach(MessageSkipper.this.withdrawn);

@@ -194,7 +194,9 @@ final class RouteFeed {
 					break;
 				}
 				this.allowance--;
-				this.dispatch.traffic().read(entry.sequence(), entry.delivery());
+				if (!entry.key().isReplay()) {
+					this.dispatch.traffic().read(entry.sequence(), entry.delivery());
+				}
 				if (!this.held.parks(entry)) {
 					offer(new InboxReceipt(this, entry, new DeliveryProgress(), null));
 				}
@@ -329,6 +331,11 @@ final class RouteFeed {
 			.compareTo(expiry.isZero() ? Duration.ofSeconds(1) : expiry) < 0) {
 			return false;
 		}
+		if (receipt.entry.key().isReplay()) {
+			// The message is not lost, since it was handled before.
+			settle(receipt, true);
+			return true;
+		}
 		String id = this.key.route();
 		this.dispatch.route().registration().countExpired();
 		arrival(receipt).ended(ArrivalOutcome.EXPIRED);
@@ -353,6 +360,9 @@ final class RouteFeed {
 				return;
 			}
 			settled.state = State.SETTLED;
+			if (settled.givenUp) {
+				((receipt != null) ? receipt : settled).entry.giveUp();
+			}
 			if (receipt == null) {
 				this.reader.settle(settled.entry);
 				this.held.endWait(settled);
@@ -612,10 +622,11 @@ final class RouteFeed {
 	 * caller to remove. Call it on the thread of the inbox, so that no message is on its
 	 * way from the disk. Never blocks.
 	 * @param chosen accepts the sequence numbers of the messages
-	 * @param evenRunning whether to take messages that are in a handler too, and abandon
-	 * their calls
+	 * @param outcome what becomes of the messages. A skip makes dead letters. It takes
+	 * messages that are in a handler too, and abandons their calls
 	 */
-	Withdrawal withdraw(LongPredicate chosen, boolean evenRunning) {
+	Withdrawal withdraw(LongPredicate chosen, ArrivalOutcome outcome) {
+		boolean evenRunning = outcome == ArrivalOutcome.DEAD_LETTERED;
 		Withdrawal result = new Withdrawal(new HashSet<>(), new ArrayList<>());
 		List<RoutedDelivery> begun = new ArrayList<>();
 		this.lock.run(() -> {
@@ -641,10 +652,9 @@ final class RouteFeed {
 				this.context.loop().schedule(this::nextRound, Duration.ZERO);
 			}
 		});
-		// Only an operator's skip sets evenRunning, and a skip makes a dead letter.
 		this.dispatch.traffic()
 			.withdrawn((sequence, topic, receivedAt) -> chosen.test(sequence) && !result.kept().contains(sequence),
-					evenRunning ? ArrivalOutcome.DEAD_LETTERED : ArrivalOutcome.DISCARDED);
+					outcome);
 		// Call this outside the feed's lock. It takes the lock of failure handling, which
 		// comes before the feed's lock in the lock order.
 		begun.forEach(this.dispatch.failures()::released);

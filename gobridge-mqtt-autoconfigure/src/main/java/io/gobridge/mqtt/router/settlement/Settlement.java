@@ -65,6 +65,10 @@ public interface Settlement {
 	 */
 	void settledByRoute();
 
+	/** Called first if the route has made the message a dead letter or a stored retry. */
+	default void givenUp() {
+	}
+
 	/**
 	 * Leaves the message to the source for redelivery, together with the later messages
 	 * of its order key.

@@ -30,9 +30,10 @@ class InboxRecordTests {
 
 	@Test
 	void decodedRecordsKnowWhereTheirValuesAre() {
-		assertThat(decode(Map.of(1L, this.first, 2L, this.second))).containsExactly(
-				new InboxRecord<>(5, 50, List.of(this.second), 100, 3, 7),
-				new InboxRecord<>(6, 60, List.of(this.first, this.second), 103, 4, 8));
+		assertThat(decode(Map.of(1L, this.first, 2L, this.second)))
+			.map((record) -> record.with(record.owners(), List.of()))
+			.containsExactly(new InboxRecord<>(5, 50, List.of(this.second), 100, 3, 7),
+					new InboxRecord<>(6, 60, List.of(this.first, this.second), 103, 4, 8));
 	}
 
 	@Test

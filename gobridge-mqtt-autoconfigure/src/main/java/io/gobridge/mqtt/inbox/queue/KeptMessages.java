@@ -1,0 +1,203 @@
+package io.gobridge.mqtt.inbox.queue;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.LongFunction;
+
+import io.gobridge.mqtt.inbox.log.InboxRecord;
+import io.gobridge.mqtt.inbox.log.OwnerTable;
+import io.gobridge.mqtt.inbox.log.Recipient;
+import io.gobridge.mqtt.store.FieldReader;
+import io.gobridge.mqtt.store.FieldWriter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Knows which records the inbox keeps for replays, and what their routes have done with
+ * them. Only for the thread of the inbox, except for {@link #from()}.
+ * <p>
+ * A frame names the routes of each record, so a handled record needs nothing more. Any
+ * other {@link Fate} is a {@link Note}. Notes stay in memory and in the checkpoint, until
+ * a rewrite of their segment stores them in the frames.
+ */
+public final class KeptMessages {
+
+	/** Finds a queue by its number. */
+	private final LongFunction<@Nullable InboxQueue> queues;
+
+	private final BacklogOrderBook orders;
+
+	/** The notes that are not in the frames yet, by sequence number. */
+	private final NavigableMap<Long, List<Note>> notes = new TreeMap<>();
+
+	/**
+	 * The stored form of the notes of a rewrite, so that a frame names each only once.
+	 */
+	private final Map<Note, Recipient> encoded = new HashMap<>();
+
+	private volatile long from = OwnerTable.KEEPS_NONE;
+
+	/** Finished records that arrived before this time have expired. */
+	volatile long expiredBefore = Long.MIN_VALUE;
+
+	KeptMessages(LongFunction<@Nullable InboxQueue> queues, BacklogOrderBook orders) {
+		this.queues = queues;
+		this.orders = orders;
+	}
+
+	/** The first sequence number that is kept, or {@link OwnerTable#KEEPS_NONE}. */
+	public long from() {
+		return this.from;
+	}
+
+	/** Keeps the records from a sequence number on, unless records are kept already. */
+	public void begin(long sequence) {
+		this.from = Math.min(this.from, sequence);
+	}
+
+	/** Stops keeping the records before a sequence number. */
+	void dropBefore(long sequence) {
+		this.from = Math.max(this.from, sequence);
+		this.notes.headMap(this.from).clear();
+	}
+
+	void note(long sequence, Fate fate, String route) {
+		if (sequence >= this.from) {
+			this.notes.computeIfAbsent(sequence, (absent) -> new ArrayList<>(1)).add(new Note(fate, route));
+		}
+	}
+
+	/**
+	 * The sequence number of the first note in memory, if more than a limit are there.
+	 */
+	@Nullable Long firstNoteBeyond(int limit) {
+		return (this.notes.size() > limit) ? this.notes.firstKey() : null;
+	}
+
+	/** What has become of a record, for each route that has finished it. */
+	List<Note> notesOf(InboxRecord<InboxQueue> record) {
+		List<Note> found = new ArrayList<>(this.notes.getOrDefault(record.sequence(), List.of()));
+		for (Recipient recipient : record.recipients()) {
+			String route = QueueKey.routeOf(recipient.encodedKey());
+			InboxQueue queue = this.queues.apply(recipient.number());
+			if (recipient.isNote()) {
+				found.add(new Note(Fate.ALL.get((int) -recipient.number()), route));
+			}
+			else if (!route.isEmpty() && (queue == null || !queue.isUnfinished(record.sequence()))) {
+				found.add(new Note(Fate.FINISHED, route));
+			}
+		}
+		return found;
+	}
+
+	/** Whether a record stays after its routes have finished it. */
+	boolean isKept(InboxRecord<InboxQueue> record) {
+		return record.sequence() >= this.from && !notesOf(record).contains(Note.ERASED);
+	}
+
+	/** Whether a record is in the kept range, and its frame does not call it erased. */
+	boolean lacksErasure(InboxRecord<InboxQueue> record) {
+		return record.sequence() >= this.from
+				&& record.recipients().stream().noneMatch((recipient) -> recipient.number() == -Fate.ERASED.ordinal());
+	}
+
+	/** Whether a record is kept, and a route has finished it without a discard. */
+	boolean isHandled(InboxRecord<InboxQueue> record) {
+		return isKept(record) && isHandled(notesOf(record));
+	}
+
+	static boolean isHandled(List<Note> notes) {
+		for (Note note : notes) {
+			if (!notes.contains(new Note(Fate.DISCARDED, note.route))) {
+				return true;
+			}
+		}
+		return false;
+	}
+
+	@Nullable InboxRecord<InboxQueue> copyOf(InboxRecord<InboxQueue> record, List<InboxQueue> owners) {
+		List<Note> notes = (record.sequence() >= this.from) ? notesOf(record) : List.of();
+		boolean kept = record.sequence() >= this.from && !notes.contains(Note.ERASED);
+		List<InboxQueue> left = kept ? owners : owners.stream().filter((queue) -> !misses(queue, record)).toList();
+		if (left.isEmpty() && (!kept || notes.isEmpty() || record.receivedAt() < this.expiredBefore)) {
+			return null;
+		}
+		return record.with(left, notes.stream().distinct().map(this::encode).toList());
+	}
+
+	/** Whether a replay loses a record that is no longer kept. If so, that is counted. */
+	private boolean misses(InboxQueue queue, InboxRecord<InboxQueue> record) {
+		boolean misses = queue.key.isReplay() && queue.isUnread(record.sequence());
+		if (misses) {
+			this.orders.all()
+				.stream()
+				.filter((order) -> order.isReplayOf(queue.key))
+				.forEach((order) -> order.missed++);
+		}
+		return misses;
+	}
+
+	private Recipient encode(Note note) {
+		return this.encoded.computeIfAbsent(note, (absent) -> new Recipient(-note.fate.ordinal(),
+				QueueKey.ofRoute(note.route, List.of(), false).encode()));
+	}
+
+	void copied(long first, long last) {
+		this.notes.subMap(first, Math.max(first, last + 1)).clear();
+		this.encoded.clear();
+	}
+
+	void write(FieldWriter checkpoint) {
+		Map<Note, SequenceTable> tables = new HashMap<>();
+		this.notes.forEach((sequence, own) -> own
+			.forEach((note) -> tables.computeIfAbsent(note, (absent) -> new SequenceTable(0)).put(sequence)));
+		checkpoint.writeLong(this.from).writeLong(this.expiredBefore).writeInt(tables.size());
+		tables.forEach((note,
+				table) -> checkpoint.writeByte(note.fate.ordinal()).writeText(note.route).writeBytes(table.pack()));
+	}
+
+	void read(FieldReader checkpoint) {
+		this.from = checkpoint.readLong();
+		this.expiredBefore = checkpoint.readLong();
+		for (int count = checkpoint.readInt(); count > 0; count--) {
+			Fate fate = Fate.ALL.get(checkpoint.readByte());
+			String route = checkpoint.readText();
+			SequenceTable table = new SequenceTable(0);
+			table.addPacked(checkpoint.readBytes());
+			table.forEach((sequence) -> note(sequence, fate, route));
+		}
+	}
+
+	/**
+	 * What has become of a record. The positions are stored, and must never change. In a
+	 * frame, the negated position stands in place of a queue's number.
+	 */
+	enum Fate {
+
+		/** The route has finished it. Another note may say how. */
+		FINISHED,
+
+		/** The route has made it a dead letter or a stored retry. */
+		GIVEN_UP,
+
+		/** An operator has discarded it from the route's backlog. */
+		DISCARDED,
+
+		/** No replay of any route may get it. The note names no route. */
+		ERASED;
+
+		static final List<Fate> ALL = List.of(values());
+
+	}
+
+	/** The fate of a record on one route. */
+	record Note(Fate fate, String route) {
+
+		static final Note ERASED = new Note(Fate.ERASED, "");
+
+	}
+
+}
