@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.autoconfigure.properties.ConnectionProperties;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import io.gobridge.mqtt.autoconfigure.properties.PresetKeys;
+import io.gobridge.mqtt.autoconfigure.properties.ProvidedKeys;
 import io.gobridge.mqtt.autoconfigure.properties.ReplicaKeys;
 import io.gobridge.mqtt.autoconfigure.properties.SessionInheritance;
 import io.gobridge.mqtt.engine.EngineSettings;
@@ -134,6 +136,15 @@ class PresetTests {
 			.hasHours(24);
 		assertThat(InboxMapper.map(properties.connection("b"), SessionMode.PERSISTENT, false, 192).retention())
 			.isNull();
+	}
+
+	@Test
+	void aProvidedSessionInheritsTheRetentionUnlessItIsEphemeral() {
+		MockEnvironment environment = new MockEnvironment().withProperty("gobridge.mqtt.inbox.retention", "24h");
+		ConnectionProperties durable = ProvidedKeys.bind(Map.of(), environment);
+		assertThat(InboxMapper.map(durable, SessionMode.PERSISTENT, false, 192).retention()).hasHours(24);
+		ConnectionProperties ephemeral = ProvidedKeys.bind(Map.of("session.mode", "ephemeral"), environment);
+		assertThat(InboxMapper.map(ephemeral, SessionMode.EPHEMERAL, false, 192).enabled()).isFalse();
 	}
 
 	@Test
