@@ -15,6 +15,7 @@ import io.gobridge.mqtt.inbox.queue.BacklogCursor;
 import io.gobridge.mqtt.inbox.queue.BacklogPage;
 import io.gobridge.mqtt.inbox.queue.BacklogSelection;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.router.support.RouteActivity;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,6 +63,13 @@ record BacklogListing(BacklogTarget target, MessageDescriber describer, boolean 
 		List<BacklogPage.Message> messages = page.messages();
 		Map<String, @Nullable Object> described = this.target.describe();
 		described.put("missing", this.target.isStranded());
+		// Only the activity knows of a shared transaction that is still open.
+		RouteActivity activity = this.target.parts()
+			.router()
+			.watch()
+			.activities()
+			.getOrDefault(this.target.route(), RouteActivity.IDLE);
+		described.put("running", Math.max(running.size(), activity.active()));
 		described.put("messages", messages.stream().map((message) -> describe(message, running, shown)).toList());
 		described.put("next", page.more() ? Long.toString(messages.get(messages.size() - 1).sequence()) : null);
 		described.put("values", this.access.describe(this.security));

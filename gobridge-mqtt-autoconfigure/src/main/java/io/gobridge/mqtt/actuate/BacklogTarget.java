@@ -11,6 +11,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
+import io.gobridge.mqtt.inbox.queue.BacklogCount;
 import io.gobridge.mqtt.inbox.queue.BacklogOrder;
 import io.gobridge.mqtt.inbox.queue.BacklogSelection;
 import io.gobridge.mqtt.router.inbox.BacklogControl;
@@ -96,6 +97,23 @@ record BacklogTarget(MqttSessionParts parts, String route, BacklogControl contro
 		described.put("route", this.route);
 		described.put("backlog", (this.backlog != null) ? this.backlog.messages() : 0L);
 		return described;
+	}
+
+	/**
+	 * The fields of the response that asks to confirm a count.
+	 * @param refused whether the request had a token, which is not valid
+	 * @param effect says what the confirmation would do
+	 */
+	Map<String, @Nullable Object> offer(BacklogCount count, boolean refused, String effect) {
+		String token = this.control.tokens().issue(count);
+		String refusal = refused ? "Field 'confirm' is not the token of this route and selection, or is from another "
+				+ "instance or from before a restart. " : "";
+		Map<String, @Nullable Object> body = describe();
+		body.put("message", "Nothing was done. " + refusal + effect
+				+ ". Confirm it with the same request and {\"confirm\": \"" + token + "\"}");
+		body.put("count", count.messages());
+		body.put("confirm", token);
+		return body;
 	}
 
 	boolean isStranded() {

@@ -13,7 +13,8 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 /**
  * Discards a route's backlog, or a part of it, in two requests. The first request only
  * counts the messages and returns a token. The second request sends the token, and
- * discards the counted messages but none that arrived later.
+ * discards the counted messages but none that arrived later. With a topic filter, it also
+ * removes the matching handled messages that the inbox keeps for replays.
  */
 record DiscardOperation(BacklogTarget target) {
 
@@ -33,14 +34,11 @@ record DiscardOperation(BacklogTarget target) {
 	private WebEndpointResponse<Object> count(BacklogSelection selection, boolean refused) {
 		BacklogCursor cursor = new BacklogCursor(selection, 0);
 		BacklogCount count = BacklogTarget.await(this.target.control().scanner().count(cursor), cursor::position);
-		String token = this.target.control().tokens().issue(count);
-		String refusal = refused ? "Field 'confirm' is not the token of this route and selection, or is from another "
-				+ "instance or from before a restart. " : "";
-		Map<String, @Nullable Object> body = this.target.describe();
-		body.put("message", "Nothing was done. " + refusal + "This discards " + count.messages()
-				+ " messages for good. Confirm it with the same request and {\"confirm\": \"" + token + "\"}");
-		body.put("count", count.messages());
-		body.put("confirm", token);
+		String handled = (count.handled() > 0)
+				? ", including " + count.handled() + " handled ones, which no route can replay afterwards" : "";
+		Map<String, @Nullable Object> body = this.target.offer(count, refused,
+				"This discards " + count.messages() + " messages for good" + handled);
+		body.put("handled", count.handled());
 		return new WebEndpointResponse<>(body, WebEndpointResponse.STATUS_BAD_REQUEST);
 	}
 

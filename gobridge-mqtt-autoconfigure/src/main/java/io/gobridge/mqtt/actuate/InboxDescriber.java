@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 import io.gobridge.mqtt.actuate.SessionDescription.InboxRoute;
@@ -54,7 +55,8 @@ record InboxDescriber(MqttSessionParts parts, Instant now) {
 							candidates.getOrDefault(id, List.of()))));
 		return new SessionDescription.Inbox(inbox.bytes(), inbox.maxBytes(), inbox.unrouted(),
 				List.copyOf(routes.values()),
-				(control != null) ? control.orders().stream().map(InboxDescriber::describe).toList() : List.of());
+				(control != null) ? control.orders().stream().map(InboxDescriber::describe).toList() : List.of(),
+				Objects.toString(inbox.retention(), null), inbox.oldestKept());
 	}
 
 	private static SessionDescription.InboxOperation describe(BacklogOrder order) {

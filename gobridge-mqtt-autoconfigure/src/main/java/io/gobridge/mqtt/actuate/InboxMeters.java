@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.actuate;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.function.ToDoubleFunction;
 
 import io.gobridge.mqtt.route.RouteRegistration;
@@ -20,7 +21,9 @@ record InboxMeters(MeterBinding meters, RecentActivity activity, SessionClock cl
 	 * inbox may still hold a backlog.
 	 */
 	void bindSession() {
-		this.meters.gauge("inbox.size", "bytes", "Size of the inbox on disk", (any) -> inbox(InboxSnapshot::bytes, 0));
+		this.meters.gauge("inbox.size", "bytes",
+				"Size of the inbox on disk, with the messages that are kept for replays",
+				(any) -> inbox(InboxSnapshot::bytes, 0));
 		this.meters.gauge("inbox.capacity", "bytes",
 				"Size at which the inbox takes no more messages; not a number without an inbox",
 				(any) -> inbox(InboxSnapshot::maxBytes, Double.NaN));
@@ -29,6 +32,9 @@ record InboxMeters(MeterBinding meters, RecentActivity activity, SessionClock cl
 				(any) -> inbox(InboxSnapshot::unrouted, 0));
 		this.meters.gauge("inbox.stranded", "messages", "Messages in the inbox for routes that no longer exist",
 				(any) -> inbox(InboxMeters::stranded, 0));
+		this.meters.gauge("inbox.replay.reach", "seconds",
+				"How long ago the oldest message that is kept for replays was received; not a number without a retention",
+				(any) -> inbox(this::reach, Double.NaN));
 		this.meters.counter("inbox.discarded", "messages", "Messages that an operator has discarded from backlogs",
 				(parts) -> parts.router().discarded());
 	}
@@ -60,6 +66,14 @@ record InboxMeters(MeterBinding meters, RecentActivity activity, SessionClock cl
 		InboxSnapshot inbox = this.activity.inbox();
 		RouteBacklog backlog = (inbox != null) ? inbox.routes().get(route) : null;
 		return (backlog != null) ? value.applyAsDouble(backlog) : 0;
+	}
+
+	private double reach(InboxSnapshot inbox) {
+		if (inbox.retention() == null) {
+			return Double.NaN;
+		}
+		Instant oldest = inbox.oldestKept();
+		return (oldest != null) ? SessionDescriber.seconds(oldest, this.clock) : 0;
 	}
 
 	private static double stranded(InboxSnapshot inbox) {

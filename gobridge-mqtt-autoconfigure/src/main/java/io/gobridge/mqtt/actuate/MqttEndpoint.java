@@ -57,6 +57,8 @@ public final class MqttEndpoint {
 
 	private final ValueAccess access;
 
+	private final SessionClock clock;
+
 	/**
 	 * Creates the endpoint.
 	 * @param sessions all sessions
@@ -76,6 +78,7 @@ public final class MqttEndpoint {
 		this.access = new ValueAccess("mqtt", showValues, roles);
 		this.retirements = retirements;
 		this.sessions = sessions;
+		this.clock = clock;
 		this.application = application;
 		this.describer = new SessionDescriber(journal, clock, this.messages);
 	}
@@ -315,50 +318,62 @@ public final class MqttEndpoint {
 	@WriteOperation
 	public WebEndpointResponse<Object> actOnRoute(@Selector String session, @Selector String kind, @Selector String id,
 			@Selector String action) {
-		return changeRoute(session, kind, id, action, null, null, null, null, null, null, null);
+		return changeRoute(session, kind, id, action, null, null, null, null, null, null, null, null, null, null);
 	}
 
 	/**
 	 * Like {@link #actOnRoute}, for requests with a body. Also skips a message, discards
-	 * a backlog or moves a stranded one.
+	 * a backlog, moves a stranded one, or replays kept messages.
 	 * @param session the name of the session
 	 * @param kind {@code routes}
 	 * @param id the id of the route, or {@code -}
-	 * @param action {@code skip}, {@code discard}, {@code move}, or one of
-	 * {@link #actOnRoute}
+	 * @param action {@code skip}, {@code discard}, {@code move}, {@code replay}, or one
+	 * of {@link #actOnRoute}
 	 * @param route the id of the route if the path has {@code -}
 	 * @param message the id of the message to skip
-	 * @param topicFilter discards only the messages whose topic matches this filter
+	 * @param topicFilter discards or replays only the messages whose topic matches this
+	 * filter
 	 * @param olderThan discards only those that were received before then
-	 * @param confirm the token with which the same request for a discard was answered, or
-	 * the cause to give up
+	 * @param confirm the token with which the same request for a discard or replay was
+	 * answered, or the cause to give up
 	 * @param targetRoute the route to move the backlog to
 	 * @param persist whether a pause outlasts restarts and takeovers
-	 * @return 200 once a skipped message is a dead letter; 202 once a discard or move is
-	 * stored; 400 for an invalid field, or with the {@code count} and the token to
-	 * {@code confirm} a discard; 404 if there is no such session, route, backlog or
-	 * action; 409 if it is not possible; 503 if the inbox cannot be used, or a pause is
-	 * not stored yet
+	 * @param from replays the messages that were received then or later
+	 * @param until replays only those that were received before then
+	 * @param stop whether to stop the route's replay
+	 * @return 200 once a skipped message is a dead letter, or a replay is stopped; 202
+	 * once a discard, move or replay is stored; 400 for an invalid field, or with the
+	 * {@code count} and the token to {@code confirm} a discard or replay; 404 if there is
+	 * no such session, route, backlog or action; 409 if it is not possible; 503 if the
+	 * inbox cannot be used, or a pause is not stored yet
 	 */
 	@WriteOperation
 	public WebEndpointResponse<Object> changeRoute(@Selector String session, @Selector String kind, @Selector String id,
 			@Selector String action, @Nullable String route, @Nullable String message, @Nullable String topicFilter,
 			@Nullable OffsetDateTime olderThan, @Nullable String confirm, @Nullable String targetRoute,
-			@Nullable Boolean persist) {
+			@Nullable Boolean persist, @Nullable OffsetDateTime from, @Nullable OffsetDateTime until,
+			@Nullable Boolean stop) {
 		MqttSessionParts parts = this.sessions.find(session);
 		if (parts == null || !"routes".equals(kind)) {
 			return Responses.notFound();
 		}
 		String misplaced = Stream
-			.of(onlyFor(action, "message", message, "skip"), onlyFor(action, "topicFilter", topicFilter, "discard"),
+			.of(onlyFor(action, "message", message, "skip"),
+					onlyFor(action, "topicFilter", topicFilter, "discard", "replay"),
 					onlyFor(action, "olderThan", olderThan, "discard"),
-					onlyFor(action, "confirm", confirm, "discard", "give-up"),
-					onlyFor(action, "targetRoute", targetRoute, "move"), onlyFor(action, "persist", persist, "pause"))
+					onlyFor(action, "confirm", confirm, "discard", "replay", "give-up"),
+					onlyFor(action, "targetRoute", targetRoute, "move"), onlyFor(action, "persist", persist, "pause"),
+					onlyFor(action, "from", from, "replay"), onlyFor(action, "until", until, "replay"),
+					onlyFor(action, "stop", stop, "replay"))
 			.flatMap(Optional::stream)
 			.findFirst()
 			.orElse(null);
 		if (misplaced != null) {
 			return Responses.badRequest(misplaced);
+		}
+		boolean stops = Boolean.TRUE.equals(stop);
+		if (stops && Stream.of(from, until, topicFilter, confirm).anyMatch(Objects::nonNull)) {
+			return Responses.badRequest("Field 'stop' ends the route's whole replay, so send it alone");
 		}
 		return withRouteId(id, route, (routeId) -> switch (action) {
 			case "pause" ->
@@ -369,6 +384,10 @@ public final class MqttEndpoint {
 			case "give-up" -> BacklogTarget.with(parts, routeId, (target) -> new GiveUpOperation(target).run(confirm));
 			case "discard" -> BacklogTarget.with(parts, routeId,
 					(target) -> new DiscardOperation(target).run(target.select(topicFilter, olderThan), confirm));
+			case "replay" -> BacklogTarget.with(parts, routeId, (target) -> {
+				ReplayOperation replay = new ReplayOperation(target, this.clock.now());
+				return stops ? replay.stop() : replay.run(from, until, topicFilter, confirm);
+			});
 			case "move" -> BacklogTarget.with(parts, routeId, (source) -> new MoveOperation(source).run(targetRoute));
 			default -> Responses.notFound();
 		});

@@ -141,7 +141,8 @@ record SessionDescription(String state, @Nullable Boolean leader, @Nullable Stri
 	}
 
 	@JsonInclude(JsonInclude.Include.ALWAYS)
-	record Inbox(long bytes, long maxBytes, long unrouted, List<InboxRoute> routes, List<InboxOperation> operations) {
+	record Inbox(long bytes, long maxBytes, long unrouted, List<InboxRoute> routes, List<InboxOperation> operations,
+			@Nullable String retention, @Nullable Instant oldestKept) {
 	}
 
 	/** A discard, a move or the like, that runs or has ended. */
