@@ -72,7 +72,9 @@ function addWrites(listing, route) {
 	if (route.stranded && keepsDeadLetters(route.session)) {
 		listing.addAction("Make dead letters", () => askToDeadLetter(route), { takesAll: true });
 	}
-	listing.addAction("Discard", (topicFilter) => askToDiscard(route, topicFilter), { className: "danger" });
+	// Handled messages are not listed, but can be discarded.
+	listing.addAction("Discard", (topicFilter) => askToDiscard(route, topicFilter),
+		{ className: "danger", needsItems: !route.retention });
 }
 
 export function backlogListing(dialog, listedRoute) {

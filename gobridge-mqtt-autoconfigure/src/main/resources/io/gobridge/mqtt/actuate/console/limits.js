@@ -9,7 +9,7 @@ import { TOKEN_REMEDY, urlOf } from "./http.js";
 import { sessionsWhere } from "./model.js";
 
 const FEATURES = {
-	mqtt: { all: "Sessions and routes", writes: "Pause, resume, skip, discard, move", values: "Payloads of backlogs" },
+	mqtt: { all: "Sessions and routes", writes: "Pause, resume, skip, discard, move, replay", values: "Payloads of backlogs" },
 	mqttdeadletters: { all: "Dead letters", writes: "Redrive, correct, delete", values: "Payloads of dead letters" }
 };
 

@@ -102,12 +102,13 @@ export class Listing {
 	/**
 	 * Adds a button for all items that the filter in the field selects, even if the list does not show them yet. The dialog
 	 * closes if ask(topicFilter) resolves to true. An action that takesAll has no filter, so it needs an empty field.
+	 * One that needsItems is hidden while the list is empty.
 	 */
-	addAction(label, ask, { className, takesAll = false } = {}) {
+	addAction(label, ask, { className, takesAll = false, needsItems = true } = {}) {
 		const action = button(label,
 			() => this.#dialog.attempt(async () => await ask(this.#typedFilter) && this.#dialog.close()), className);
 		action.hidden = true;
-		this.#actions.push({ action, takesAll });
+		this.#actions.push({ action, takesAll, needsItems });
 		this.footer.push(action);
 	}
 
@@ -225,7 +226,7 @@ export class Listing {
 		if (exported) {
 			setVisible(this.#export, values.shown && items.length > 0);
 		}
-		this.#actions.forEach(({ action }) => setVisible(action, items.length > 0));
+		this.#actions.forEach(({ action, needsItems }) => setVisible(action, items.length > 0 || !needsItems));
 		this.#updateActions();
 		setVisible(this.#freeze, live && offset === 0);
 		[this.#previous, this.#next].forEach((turn) => setVisible(turn, offset > 0 || Boolean(page.next)));

@@ -77,6 +77,7 @@ function routesOfSession(session) {
 		standby: session.state === "STANDBY" && !session.isVacant,
 		isDisconnected: session.isVacant || ["CONNECTING", "RECONNECTING", "FAILED", "MIGRATION_REQUIRED"].includes(session.state),
 		leaderName: session.leaderName,
+		retention: session.inbox?.retention,
 		isRepeated: session.isRepeated,
 		isStale: session.isStale,
 		isVacant: session.isVacant,

@@ -7,6 +7,7 @@ import { $, button, element, keep, setNotice, setText, setTone, setVisible } fro
 import { ago, count, failureText, secondsSince, sentence, shorten, simpleName, time, words } from "./format.js";
 import { Freshness } from "./freshness.js";
 import { send, serverTime } from "./http.js";
+import { askToStopReplay } from "./replay.js";
 import { attempt } from "./toast.js";
 
 /** For how many seconds a bar stays after its end. */
@@ -14,7 +15,8 @@ const LINGER = { succeeded: 60, failed: 900 };
 
 const MOST_OPERATIONS = 5;
 
-const TITLES = { REDRIVE: "Redrive", DELETE: "Delete", DISCARD: "Discard", MOVE: "Move", DEAD_LETTER: "Make dead letters" };
+const TITLES = { REDRIVE: "Redrive", DELETE: "Delete", DISCARD: "Discard", MOVE: "Move", REPLAY: "Replay",
+	DEAD_LETTER: "Make dead letters" };
 
 /** The last run that was reported, or null. */
 let lastRun = null;
@@ -29,10 +31,9 @@ function isRecent(task) {
 	return !task.endedAt || secondsSince(task.endedAt) < (hasFailed(task) ? LINGER.failed : LINGER.succeeded);
 }
 
-function create() {
+function create(task) {
 	return element("li", "", element("p", "title"), element("progress"), element("p", "figures"),
-		button("Stop", () => attempt(() => send("POST", access.mqttdeadletters.path, { action: "stop" }), "The run stops.")),
-		element("p", "detail"));
+		button("Stop", task.stop), element("p", "detail"));
 }
 
 function update(item, task) {
@@ -42,7 +43,8 @@ function update(item, task) {
 	setText(title, `${TITLES[task.action] ?? words(task.action)}: ${task.subject}`);
 	bar.ariaLabel = title.textContent;
 	bar.max = Math.max(1, task.total ?? 0, done);
-	bar.value = (task.state === "COMPLETED") ? bar.max : done;
+	// A replay that was stopped has completed too.
+	bar.value = (task.state === "COMPLETED" && task.action !== "REPLAY") ? bar.max : done;
 	setText(figures, [
 		`${count(task.succeeded)} of ${count(task.total)} done`,
 		task.failed > 0 && `${count(task.failed)} failed`,
@@ -66,7 +68,8 @@ function describeRun(run) {
 			.filter(Boolean).join(" · ") || "dead letters",
 		detail: [run.keyReusedLeft > 0 && `Left alone: ${count(run.keyReusedLeft)} with a reused key, which need a redrive of their own cause.`,
 			sentence(run.message), run.lastFailure && failureText(run.lastFailure)].filter(Boolean).join(" "),
-		stoppable: run.state === "RUNNING" && mayWrite("mqttdeadletters")
+		stoppable: run.state === "RUNNING" && mayWrite("mqttdeadletters"),
+		stop: () => attempt(() => send("POST", access.mqttdeadletters.path, { action: "stop" }), "The run stops.")
 	};
 }
 
@@ -100,11 +103,13 @@ export function showRun({ run, runProblem }) {
 export function showOperations(sessions) {
 	const operations = sessions.flatMap(({ name, inbox, isStale, updatedAt }) => (inbox?.operations ?? []).map((operation) => ({
 		...operation,
-		subject: `backlog of ${(sessions.length > 1) ? `${name} / ` : ""}${operation.route}`,
+		subject: `${(operation.action === "REPLAY") ? "route" : "backlog of"} ${(sessions.length > 1) ? `${name} / ` : ""}${operation.route}`,
 		succeeded: operation.done,
 		failed: 0,
 		asOf: isStale && !operation.endedAt && updatedAt,
-		detail: sentence(operation.message)
+		detail: sentence(operation.message),
+		stoppable: operation.action === "REPLAY" && operation.state === "RUNNING" && !isStale && mayWrite("mqtt"),
+		stop: () => askToStopReplay({ session: name, id: operation.route })
 	})));
 	return show($("operations"), operations.filter(isRecent)
 		.sort((first, second) => Boolean(first.endedAt) - Boolean(second.endedAt)
