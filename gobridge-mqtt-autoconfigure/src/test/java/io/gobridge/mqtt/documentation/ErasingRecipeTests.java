@@ -5,17 +5,25 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.MqttRoute;
+import io.gobridge.mqtt.route.MqttRouteDefinition;
+import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.route.OnFailure;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -47,7 +55,7 @@ class ErasingRecipeTests extends PresetFixture {
 	@Test
 	void theCommandsEraseOneDeviceAndSpareItsNeighbor() throws Exception {
 		assumeTrue(new ProcessBuilder("bash", "-c", "command -v jq").start().waitFor() == 0, "needs jq");
-		try (ConfigurableApplicationContext context = start();
+		try (ConfigurableApplicationContext context = start(Meters.class);
 				TestClient meters = TestClient.connect(this.broker.port())) {
 			JdbcTemplate database = context.getBean(JdbcTemplate.class);
 			for (String meter : List.of("17", "170")) {
@@ -57,7 +65,7 @@ class ErasingRecipeTests extends PresetFixture {
 			await().until(() -> topics(database, "GOBRIDGE_RETRY").size() == 2);
 			eventually().until(this::check, List.of("2", "1", "0")::equals);
 
-			shell("/discard");
+			shell("# Discard");
 			Recipe.block(PAGE, "sql", "DELETE").lines().forEach(database::update);
 
 			eventually().until(this::check, List.of("0", "0", "0")::equals);
@@ -68,8 +76,70 @@ class ErasingRecipeTests extends PresetFixture {
 		}
 	}
 
-	private ConfigurableApplicationContext start() {
-		ConfigurableApplicationContext context = RunningRecipe.application(Meters.class)
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void noReplayBringsTheDeviceBack(boolean withBacklog) throws Exception {
+		RecipeShell.assumeInstalled(this.store, "jq");
+		try (ConfigurableApplicationContext context = start(Alarms.class, "gobridge.mqtt.inbox.retention=24h");
+				TestClient meters = TestClient.connect(this.broker.port())) {
+			MqttRouteRegistry routes = context.getBean(MqttRouteRegistry.class);
+			List<String> billed = new CopyOnWriteArrayList<>();
+			routes.register(collecting("bills", billed)).join();
+			meters.publish("meters/17/reading", 1, "1");
+			meters.publish("meters/170/reading", 1, "1");
+			await().until(() -> billed.size() == 2 && backlog() == 0);
+			if (withBacklog) {
+				routes.pause("bills").join();
+				meters.publish("meters/17/reading", 1, "2");
+				await().until(() -> backlog() == 1);
+			}
+			assertThat(check().getFirst()).isNotEqualTo("0");
+
+			shell("# Discard");
+
+			eventually().until(this::check, List.of("0", "0", "0")::equals);
+			routes.resume("bills").join();
+			List<String> audited = new CopyOnWriteArrayList<>();
+			routes.register(collecting("audit", audited)).join();
+			billed.clear();
+			replayAll("bills");
+			replayAll("audit");
+			meters.publish("meters/18/reading", 1, "1");
+			for (List<String> topics : List.of(billed, audited)) {
+				await().until(() -> topics.contains("meters/18/reading"));
+				assertThat(topics).containsExactly("meters/170/reading", "meters/18/reading");
+			}
+		}
+	}
+
+	private static MqttRouteDefinition collecting(String id, List<String> topics) {
+		return MqttRouteDefinition.builder(id).topic("meters/+/reading").handler((MqttDelivery delivery) -> {
+			topics.add(delivery.topic());
+		}).build();
+	}
+
+	private int backlog() throws Exception {
+		return this.actuator.get("mqtt/default")
+			.at("/inbox/routes")
+			.findValues("backlog")
+			.stream()
+			.mapToInt(JsonNode::asInt)
+			.sum();
+	}
+
+	private void replayAll(String route) throws Exception {
+		String path = "mqtt/default/routes/" + route + "/replay";
+		String from = "{\"from\": \"2001-01-01T00:00:00Z\"";
+		JsonNode token = JsonMapper.shared()
+			.readTree(this.actuator.send("POST", path, from + "}").body())
+			.path("confirm");
+		assertThat(this.actuator.send("POST", path, from + ", \"confirm\": " + token + "}").statusCode())
+			.isEqualTo(202);
+	}
+
+	private ConfigurableApplicationContext start(Class<?> routes, String... properties) {
+		ConfigurableApplicationContext context = RunningRecipe.application(routes)
+			.properties(properties)
 			.properties(Recipe.properties("dead-letters.md", "exposure"))
 			.properties("spring.application.name=meters", "gobridge.mqtt.dead-letter.store=jdbc",
 					"gobridge.mqtt.route.retry.max-retries=0", "spring.datasource.url=jdbc:h2:mem:" + UUID.randomUUID())
@@ -100,6 +170,15 @@ class ErasingRecipeTests extends PresetFixture {
 		shell.environment().put("no_proxy", "127.0.0.1");
 		Process process = shell.redirectErrorStream(true).start();
 		return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+	}
+
+	/** The session's first route, which gets none of the device's messages. */
+	static class Alarms {
+
+		@MqttRoute(id = "alarms", topic = "alarms/#")
+		void alarm(String alarm) {
+		}
+
 	}
 
 	static class Meters {
