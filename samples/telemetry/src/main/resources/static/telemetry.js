@@ -7,6 +7,7 @@ import { draw, swatch } from "./chart.js";
 import { showDatabase, showInbox } from "./database.js";
 import { startDevice } from "./device.js";
 import { $, element, get, keep, notice, reason, say, serverTime, time } from "./page.js";
+import { startReplay } from "./replay.js";
 
 const EVERY = 1_000;
 
@@ -32,7 +33,7 @@ function freeIndex() {
 	return index;
 }
 
-/** Takes over what is new; forgets what has left both the chart and the answer. */
+/** Takes over what is new; forgets what has left both the chart and the answer, and rows that have changed. */
 function remember(readings) {
 	for (const name of readings.map(({ site }) => site).sort()) {
 		if (!sites.has(name)) {
@@ -46,9 +47,10 @@ function remember(readings) {
 		sites.get(site).readings.set(key, { site, celsius, at: Date.parse(receivedAt) });
 	}
 	const oldest = serverTime() - LONGEST;
+	const firstListed = Date.parse(readings.at(-1)?.receivedAt);
 	for (const [name, site] of sites) {
 		for (const [key, { at }] of site.readings) {
-			if (at < oldest && !listed.has(`${name} ${key}`)) {
+			if ((at < oldest || at >= firstListed) && !listed.has(`${name} ${key}`)) {
 				site.readings.delete(key);
 			}
 		}
@@ -138,6 +140,7 @@ async function repeat(task) {
 new ResizeObserver(showChart).observe($("chart-frame"));
 document.querySelector("details").addEventListener("toggle", showTable);
 startDevice();
+startReplay();
 repeat(readings);
 repeat(showInbox);
 repeat(showDatabase);

@@ -28,6 +28,14 @@ class ReadingRepository {
 			.update();
 	}
 
+	void divideByThousand(Instant from) {
+		this.jdbc.sql("update reading set celsius = celsius / 1000 where received_at >= ?").param(from).update();
+	}
+
+	void delete(Instant from) {
+		this.jdbc.sql("delete from reading where received_at >= ?").param(from).update();
+	}
+
 	long count() {
 		return this.jdbc.sql("select count(*) from reading").query(Long.class).single();
 	}

@@ -96,6 +96,23 @@ class PageTests {
 	}
 
 	@Test
+	void aReplayRepairsSpoiledRows(@Autowired JdbcClient jdbc) {
+		String tile = "#sites li[data-site='vault']";
+		String values = "select celsius from reading where site = 'vault'";
+		ConsolePage page = new ConsolePage(this.browser);
+		this.template.publish("sensors/vault/temperature", "{\"id\": \"v1\", \"celsius\": 500}").join();
+		page.awaitText(tile, "500.0");
+		press("#replay");
+		await().atMost(PATIENCE).until(() -> page.text(tile).startsWith("vault 0.5"));
+		assertThat(jdbc.sql(values).query(Double.class).list()).containsExactly(0.5);
+
+		page.press(".buttons", "", "Replay the spoiled rows");
+		page.awaitText("#replay-notice", "messages again");
+		page.awaitText(tile, "500.0");
+		assertThat(jdbc.sql(values).query(Double.class).list()).containsExactly(500.0);
+	}
+
+	@Test
 	void goesOnWithTime() {
 		await().atMost(PATIENCE).until(() -> points() > 0);
 		long before = points();
