@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.autoconfigure;
 
-import java.time.Duration;
 import java.util.Objects;
 
 import io.gobridge.mqtt.autoconfigure.properties.ConnectionProperties;
@@ -49,12 +48,9 @@ final class InboxMapper {
 			throw new InvalidSettingException("inbox.failover-buffer", "is set, but the inbox is not in a database",
 					"Set preset=replicated, or remove it.");
 		}
-		Duration retention = properties.getInbox().getRetention();
 		if (!keys.inbox()) {
-			if (retention != null && !retention.isZero()) {
-				throw new InvalidSettingException("inbox.retention", "is set, but the session has no inbox",
-						"Set " + Remedies.INBOX + ", or set it to 0 for this session.");
-			}
+			// An inherited retention is meant for the sessions that have an inbox.
+			refuseIf(properties.getInbox().asksForRetention(), "inbox.retention", "set");
 			refuseIf(properties.getInbox().getRouteWindow() != null, "inbox.route-window", "set");
 			refuseIf(keys.minQos() == 0, "inbox.min-qos", "0");
 			refuseIf(keys.isolateFailures(), "route.isolate-failures", "true");
@@ -63,7 +59,8 @@ final class InboxMapper {
 		return bypassed ? new RouterSettings.Inbox(false, maxSize, true)
 				: new RouterSettings.Inbox(true, maxSize, false, keys.minQos(), keys.isolateFailures(),
 						replicas.isReplicated(), Objects.requireNonNullElse(replicas.routeWindow(), narrowWindow),
-						(failoverBuffer != null) ? failoverBuffer.toBytes() : null, retention);
+						(failoverBuffer != null) ? failoverBuffer.toBytes() : null,
+						properties.getInbox().getRetention());
 	}
 
 	private static void checkReplicated(ConnectionProperties properties, PresetKeys keys, SessionMode mode) {

@@ -31,6 +31,7 @@ import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.mock.env.MockEnvironment;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 /**
@@ -104,7 +105,7 @@ class PresetTests {
 	@CsvSource(delimiter = '|', textBlock = """
 			inbox.min-qos           | 0    | preset=resilient
 			route.isolate-failures  | true | preset=resilient
-			inbox.retention         | 24h  | set it to 0 for this session
+			inbox.retention         | 24h  | preset=resilient
 			inbox.min-qos           | 2    | Set it to 0
 			inbox.min-qos           | -1   | Set it to 0
 			""")
@@ -129,13 +130,19 @@ class PresetTests {
 	}
 
 	@Test
-	void aNamedSessionInheritsTheRetentionAndCanSwitchItOff() {
+	void aNamedSessionInheritsTheRetentionIfItHasAnInbox() {
 		MqttProperties properties = bind("inbox.retention=24h", "sessions.a.url=mqtt://localhost",
-				"sessions.b.preset=none", "sessions.b.inbox.retention=0s");
+				"sessions.b.preset=none", "sessions.c.inbox.retention=0s", "sessions.d.preset=none",
+				"sessions.d.inbox.retention=1h");
 		assertThat(InboxMapper.map(properties.connection("a"), SessionMode.PERSISTENT, false, 192).retention())
 			.hasHours(24);
 		assertThat(InboxMapper.map(properties.connection("b"), SessionMode.PERSISTENT, false, 192).retention())
 			.isNull();
+		assertThat(InboxMapper.map(properties.connection("c"), SessionMode.PERSISTENT, false, 192).retention())
+			.isNull();
+		assertThatException()
+			.isThrownBy(() -> InboxMapper.map(properties.connection("d"), SessionMode.PERSISTENT, false, 192))
+			.withMessageContaining("the session has no inbox");
 	}
 
 	@Test

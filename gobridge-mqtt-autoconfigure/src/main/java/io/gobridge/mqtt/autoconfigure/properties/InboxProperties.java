@@ -46,6 +46,8 @@ public final class InboxProperties {
 	@DurationUnit(ChronoUnit.FOREVER)
 	private @Nullable Duration retention;
 
+	private boolean retentionIsOwn;
+
 	/**
 	 * Maximum number of messages from the inbox that a route has in memory. If not set,
 	 * the value that session.receive-maximum is set to, or else 192.
@@ -102,6 +104,17 @@ public final class InboxProperties {
 
 	public void setRetention(@Nullable Duration retention) {
 		this.retention = retention;
+		this.retentionIsOwn = retention != null && !retention.isZero();
+	}
+
+	/** Marks the values that are set so far as inherited. */
+	void inherited() {
+		this.retentionIsOwn = false;
+	}
+
+	/** Whether the session asks for a retention itself, rather than inheriting it. */
+	public boolean asksForRetention() {
+		return this.retentionIsOwn;
 	}
 
 	public @Nullable Integer getRouteWindow() {

@@ -93,11 +93,6 @@ public final class ProvidedKeys {
 					"can be 'exclusive' only for all provided sessions, since it needs other stores",
 					"Remove it, or set it directly under gobridge.mqtt.");
 		}
-		if (!properties.getSession().getMode().isDurable() && !PresetKeys.of(properties).inbox()) {
-			// An ephemeral session has no inbox, and cannot switch off an inherited
-			// retention.
-			properties.getInbox().setRetention(null);
-		}
 		ProvidedTimes.limit(properties, commonDelay);
 		return properties;
 	}

@@ -71,6 +71,7 @@ public final class SessionInheritance implements ConfigurationPropertiesBindHand
 		ConnectionProperties inherited = binder.bindOrCreate(ROOT, Bindable.of(ConnectionProperties.class),
 				new EmptyValues().apply(new BareZero().apply(new InheritedKeys(ownProxy))));
 		inherited.getSession().inherited();
+		inherited.getInbox().inherited();
 		return inherited;
 	}
 
