@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -28,9 +31,11 @@ import io.gobridge.mqtt.deadletter.DeadLetterDirection;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.deadletter.StoredDelivery;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.harness.ChildApplication;
 import io.gobridge.mqtt.harness.RunningApplication;
+import io.gobridge.mqtt.inbox.queue.BacklogOrder;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.publish.PublishOptions;
@@ -43,6 +48,7 @@ import io.gobridge.mqtt.router.inbox.RouteBacklog;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.ds.PGSimpleDataSource;
 
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -97,6 +103,11 @@ class Application implements ChildApplication.Answers {
 		return "out/" + number % 4;
 	}
 
+	/** The file with the messages of one replay, beside that of the handled ones. */
+	static Path replayed(Path handled, long replay) {
+		return handled.resolveSibling("replayed-" + replay);
+	}
+
 	@Override
 	public Object answer(RunningApplication application, String question) {
 		ConfigurableApplicationContext context = application.context();
@@ -114,6 +125,7 @@ class Application implements ChildApplication.Answers {
 				case "register" -> context.getBean(Handlers.class).register(words[1]);
 				case "unregister" -> context.getBean(Handlers.class).unregister(words[1]);
 				case "registered" -> "" + context.getBean(Handlers.class).registered.contains(words[1]);
+				case "replay" -> replay(context, words[1], Integer.parseInt(words[2]));
 				case "end" -> {
 					context.close();
 					yield "ended";
@@ -128,6 +140,34 @@ class Application implements ChildApplication.Answers {
 
 	private static @Nullable InboxSnapshot inbox(ConfigurableApplicationContext context) {
 		return context.getBean(SessionEngines.class).all().iterator().next().router().inbox();
+	}
+
+	/** Answers with the replay's number and its count of messages. */
+	private static String replay(ConfigurableApplicationContext context, String route, int seconds) {
+		OffsetDateTime until = OffsetDateTime.now();
+		Function<@Nullable String, WebEndpointResponse<Object>> request = (confirm) -> context
+			.getBean(MqttEndpoint.class)
+			.changeRoute("default", "routes", route, "replay", null, null, null, null, confirm, null, null,
+					until.minusSeconds(seconds), until, null);
+		WebEndpointResponse<Object> answer = request.apply(null);
+		if (answer.getBody() instanceof Map<?, ?> count && count.get("confirm") instanceof String token) {
+			answer = request.apply(token);
+		}
+		if (answer.getStatus() != 202) {
+			return "refused " + answer.getBody();
+		}
+		BacklogOrder order = context.getBean(SessionEngines.class)
+			.all()
+			.iterator()
+			.next()
+			.router()
+			.backlogs()
+			.orders()
+			.stream()
+			.filter((any) -> any.action() == BacklogOrder.Action.REPLAY)
+			.max(Comparator.comparing(BacklogOrder::startedAt))
+			.orElseThrow();
+		return "started " + order.startedAt().toEpochMilli() + " " + order.total();
 	}
 
 	private static long backlog(@Nullable InboxSnapshot inbox) {
@@ -171,7 +211,7 @@ class Application implements ChildApplication.Answers {
 
 	@Bean
 	Handlers handlers(Environment environment, MqttRouteRegistry registry) {
-		return new Handlers(new Numbers(Path.of(environment.getRequiredProperty("chaos.handled"))), registry);
+		return new Handlers(Path.of(environment.getRequiredProperty("chaos.handled")), registry);
 	}
 
 	@Bean
@@ -186,7 +226,11 @@ class Application implements ChildApplication.Answers {
 	 */
 	static final class Handlers {
 
+		private final Path file;
+
 		private final Numbers handled;
+
+		private final Map<Long, Numbers> replayed = new ConcurrentHashMap<>();
 
 		private final MqttRouteRegistry registry;
 
@@ -196,8 +240,9 @@ class Application implements ChildApplication.Answers {
 
 		final Set<String> registered = ConcurrentHashMap.newKeySet();
 
-		Handlers(Numbers handled, MqttRouteRegistry registry) {
-			this.handled = handled;
+		Handlers(Path file, MqttRouteRegistry registry) {
+			this.file = file;
+			this.handled = new Numbers(file);
 			this.registry = registry;
 		}
 
@@ -212,19 +257,31 @@ class Application implements ChildApplication.Answers {
 				throw new IllegalStateException("Failure " + failures);
 			}
 			this.failures.remove(number);
-			this.handled.add(number);
+			record(delivery);
 		}
 
 		@MqttRoute(id = "batch", topic = "in/batch/+", qos = 2, batchSize = "10", batchTimeout = "100ms")
 		void handle(List<MqttDelivery> deliveries) {
-			deliveries.forEach((delivery) -> this.handled.add(number(delivery)));
+			deliveries.forEach(this::record);
 		}
 
 		@MqttRoute(id = "async", topic = "in/async/+", qos = 2)
 		CompletableFuture<Void> handleLater(MqttDelivery delivery) {
 			int number = number(delivery);
-			return CompletableFuture.runAsync(() -> this.handled.add(number),
+			return CompletableFuture.runAsync(() -> record(delivery),
 					(task) -> this.others.schedule(task, number % 7 * 10L, TimeUnit.MILLISECONDS));
+		}
+
+		private void record(MqttDelivery delivery) {
+			long replay = StoredDelivery.of(delivery).replay();
+			if (replay == 0) {
+				this.handled.add(number(delivery));
+				return;
+			}
+			// Makes the replay last long enough for a fault to hit it.
+			World.pause(3);
+			this.replayed.computeIfAbsent(replay, (absent) -> new Numbers(replayed(this.file, replay)))
+				.add(number(delivery));
 		}
 
 		private static int number(MqttDelivery delivery) {
@@ -236,7 +293,7 @@ class Application implements ChildApplication.Answers {
 				.register(MqttRouteDefinition.builder(guest)
 					.topic("in/guest/" + guest)
 					.qos(2)
-					.handler((delivery) -> this.handled.add(number(delivery)))
+					.handler((delivery) -> record(delivery))
 					.build())
 				.thenRun(() -> this.registered.add(guest));
 			return "asked";

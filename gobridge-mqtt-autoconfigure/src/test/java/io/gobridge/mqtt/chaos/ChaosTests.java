@@ -106,7 +106,8 @@ class ChaosTests {
 		EngineVersion engine = EngineVersion.chosen();
 		Totals totals = new Totals();
 		return LongStream.range(SEED, SEED + Integer.getInteger("chaos.rounds", 1))
-			.mapToObj((seed) -> (schedule != null) ? Round.ofSchedule(schedule) : Round.ofSeed(seed, providesRoutes()))
+			.mapToObj((seed) -> (schedule != null) ? Round.ofSchedule(schedule)
+					: Round.ofSeed(seed, providesRoutes(), engine == EngineVersion.BUILD))
 			.map((round) -> DynamicTest.dynamicTest("round", () -> round.running(engine, engine).run(totals)))
 			.onClose(() -> System.out.println("chaos: in all " + totals));
 	}
@@ -155,6 +156,7 @@ class ChaosTests {
 				world.awaitSettled(count + " faults");
 				injected += count;
 				assertThat(world.reportedDrops()).isEmpty();
+				assertThat(world.faultyReplays()).isEmpty();
 				assertThat(world.application().ask("dead-publishes")).as("durable publishes among the dead letters")
 					.isEmpty();
 				assertThat(world.application().ask("publish")).as("publishes after the faults")

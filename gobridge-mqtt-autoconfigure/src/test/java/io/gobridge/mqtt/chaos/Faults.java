@@ -73,6 +73,9 @@ final class Faults {
 		if (world.mode == Mode.PRESET) {
 			add("a standby takes over from a deployed application", () -> world.handOver(true));
 			add("a standby takes over from a killed application", () -> world.handOver(false));
+			add("a route is replayed", this::replay);
+			add("the application is killed in a replay", () -> during(this::replay, world::restartApplication, 0, 500));
+			add("a standby takes over in a replay", () -> world.handOver(random.nextBoolean(), this::replay));
 		}
 		add("the application is suspended", () -> during(() -> world.application().freeze(),
 				() -> world.application().wake(), 500, 3_000 * World.KEEP_ALIVE_SECONDS));
@@ -106,6 +109,12 @@ final class Faults {
 	void end() {
 		this.world.tap.noise().end();
 		this.world.tap.slow(0, Duration.ZERO);
+	}
+
+	/** Replays a route whose handler never fails. Later faults may hit the replay. */
+	private void replay() {
+		this.world.replay(List.of(Kind.PLAIN, Kind.BATCH, Kind.ASYNC).get(this.random.nextInt(3)),
+				2 + this.random.nextInt(9));
 	}
 
 	private void narrow(Direction direction) {

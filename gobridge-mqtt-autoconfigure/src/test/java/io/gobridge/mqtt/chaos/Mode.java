@@ -8,8 +8,8 @@ enum Mode {
 	INBOX("inbox.enabled=true", "-Dchaos.inbox=true"),
 
 	/**
-	 * The {@code resilient} preset. Its runs also have QoS 0 messages, and processes that
-	 * take over from each other.
+	 * The {@code resilient} preset. Its runs also have QoS 0 messages, replays, and
+	 * processes that take over from each other.
 	 */
 	PRESET("preset=resilient", "-Dchaos.preset=true");
 

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -17,6 +18,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.Runbook;
@@ -38,6 +40,8 @@ import org.jspecify.annotations.Nullable;
 public final class World implements AutoCloseable {
 
 	private static final Path FAKETIME = Path.of("/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1");
+
+	private static final Pattern UNREPLAYED = Pattern.compile("(\\d+) messages were erased before their turn");
 
 	static final int KEEP_ALIVE_SECONDS = 3;
 
@@ -81,11 +85,17 @@ public final class World implements AutoCloseable {
 	 */
 	private final Map<Integer, Boolean> exactlyOnce = new HashMap<>();
 
+	/** The confirmed replays that are not checked yet. */
+	private final List<Replay> replays = new ArrayList<>();
+
 	private @Nullable ChildProcess application;
 
 	private @Nullable String guest;
 
 	private int guests;
+
+	/** How many messages all checked replays have left out. */
+	private int unreplayed;
 
 	World(Path folder, BrokerKind kind, String protocol, int rate, @Nullable String database, Mode mode) {
 		this.mode = mode;
@@ -183,6 +193,11 @@ public final class World implements AutoCloseable {
 		if (this.broker instanceof MosquittoBroker) {
 			properties.add("gobridge.mqtt.session.broker-type=mosquitto");
 		}
+		if (this.mode == Mode.PRESET) {
+			// Kept messages soon fill their share of the small inbox, and a jump of the
+			// clock ends their retention.
+			properties.add("gobridge.mqtt.inbox.retention=1h");
+		}
 		String store = "embedded";
 		if (this.database != null) {
 			store = "jdbc";
@@ -236,6 +251,15 @@ public final class World implements AutoCloseable {
 	 * @param orderly whether that is told to end, or killed
 	 */
 	void handOver(boolean orderly) {
+		handOver(orderly, () -> {
+		});
+	}
+
+	/**
+	 * Hands over like {@link #handOver(boolean)}.
+	 * @param last runs with the active process, just before that ends
+	 */
+	void handOver(boolean orderly, Runnable last) {
 		ChildProcess former = application();
 		try (former) {
 			this.application = startApplication("chaos.quiet=true");
@@ -246,11 +270,57 @@ public final class World implements AutoCloseable {
 			if (this.guest != null) {
 				application().ask("register " + this.guest);
 			}
+			ChildProcess standby = application();
+			this.application = former;
+			try {
+				last.run();
+			}
+			finally {
+				this.application = standby;
+			}
 			if (orderly) {
 				former.ask("end");
 			}
 		}
 		application().ask("loud");
+	}
+
+	/** Replays the last seconds to a route. A fault may make the application refuse. */
+	void replay(Kind route, int seconds) {
+		String answer = application().ask("replay " + route.name().toLowerCase(Locale.ROOT) + " " + seconds);
+		log("replay of " + route + ": " + answer);
+		String[] words = answer.split(" ");
+		if (words[0].equals("started")) {
+			this.replays.add(new Replay(route, Long.parseLong(words[1]), Integer.parseInt(words[2])));
+		}
+	}
+
+	/**
+	 * Describes each replay since the last call that gave its route too few messages, or
+	 * another route's. Call it when everything has settled.
+	 */
+	List<String> faultyReplays() {
+		List<String> faulty = new ArrayList<>();
+		for (Replay replay : this.replays) {
+			List<Integer> numbers = Numbers.read(Application.replayed(this.folder.resolve("handled"), replay.number));
+			this.unreplayed += Math.max(0, replay.total - numbers.size());
+			if (numbers.size() < replay.total && this.unreplayed > reportedAsUnreplayed()) {
+				faulty.add(replay + " delivered only " + numbers.size());
+			}
+			if (numbers.stream().anyMatch((number) -> number < 0 || Kind.of(number) != replay.route)) {
+				faulty.add(replay + " delivered messages of another route");
+			}
+		}
+		this.replays.clear();
+		return faulty;
+	}
+
+	/** A replay may give up messages for the room of new ones, if it says how many. */
+	private int reportedAsUnreplayed() {
+		return loggedLines().stream()
+			.flatMap((line) -> UNREPLAYED.matcher(line).results())
+			.mapToInt((match) -> Integer.parseInt(match.group(1)))
+			.sum();
 	}
 
 	/**
@@ -479,6 +549,9 @@ public final class World implements AutoCloseable {
 		if (this.disk) {
 			Commands.run("umount", store().toString());
 		}
+	}
+
+	private record Replay(Kind route, long number, int total) {
 	}
 
 }

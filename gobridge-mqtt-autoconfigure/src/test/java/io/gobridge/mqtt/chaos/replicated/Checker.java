@@ -45,6 +45,10 @@ import io.gobridge.mqtt.chaos.replicated.History.Span;
  * <li>No durable publish is a dead letter.</li>
  * <li>Once the replicas have caught up after the last fault, each makes ordinary and
  * durable publishes, and none of those fails.</li>
+ * <li>A confirmed replay gives its route every kept message of its range, in order for
+ * each device and before newer messages. With {@code deduplicateBy} each is one row for
+ * each replay. No replay delivers anything else, and its rows do not count for rule
+ * 1.</li>
  * </ol>
  * <p>
  * An excuse is derived from the faults, never from the application's reports. Rule 4
@@ -75,6 +79,7 @@ final class Checker {
 		history.setup().sessionNames().forEach(checker::checkPauses);
 		checker.verdict.reject(8, "durable publishes among the dead letters", history.deadPublishes());
 		checker.checkLatePublishes();
+		new ReplayCheck(history, checker.limits, checker.verdict).check();
 		return checker.verdict;
 	}
 
@@ -105,7 +110,7 @@ final class Checker {
 	private Set<Integer> checkMessages() {
 		Set<Integer> missing = new TreeSet<>(this.history.confirmed());
 		this.history.deadLetters().values().forEach(missing::remove);
-		this.history.rows().forEach((row) -> missing.remove(Math.abs(row.number())));
+		this.history.ordinaryRows().forEach((row) -> missing.remove(Math.abs(row.number())));
 		this.verdict.reject(1, "missing messages",
 				missing.stream().filter((number) -> !this.verdict.accept(this.limits.ofMissing(number))).toList());
 		if (this.history.setup().deduplicate()) {
@@ -119,13 +124,13 @@ final class Checker {
 		List<Integer> doubled = new ArrayList<>();
 		List<String> disorder = new ArrayList<>();
 		Map<Integer, Row> latest = new HashMap<>();
-		for (Row row : this.history.rows()) {
+		for (Row row : this.history.ordinaryRows()) {
 			if (row.number() != 0 && !seen.add(row.number())) {
 				doubled.add(row.number());
 			}
 			else if (row.number() > 0) {
 				Row before = latest.put(Setup.device(row.number()), row);
-				if (before != null && wasDeliveredLater(before.number(), row.number())
+				if (before != null && this.history.wasDeliveredLater(before.number(), row.number())
 						&& !this.verdict.accept(this.limits.ofMissing(row.number()))) {
 					disorder.add(before.number() + " before " + row.number());
 				}
@@ -133,17 +138,6 @@ final class Checker {
 		}
 		this.verdict.reject(1, "doubled rows", doubled);
 		this.verdict.reject(1, "rows out of order", disorder);
-	}
-
-	/**
-	 * Whether the broker delivered message {@code number} after message {@code than}.
-	 * Returns false if redeliveries have reversed their order, since either order of the
-	 * rows is then right.
-	 */
-	private boolean wasDeliveredLater(int number, int than) {
-		Delivery one = this.history.deliveries().get(number);
-		Delivery other = this.history.deliveries().get(than);
-		return one.first() > other.first() && one.last() > other.last();
 	}
 
 	private void checkPublishes() {

@@ -14,6 +14,7 @@ import io.gobridge.mqtt.chaos.replicated.History.Failover;
 import io.gobridge.mqtt.chaos.replicated.History.LeaseChange;
 import io.gobridge.mqtt.chaos.replicated.History.LeaseState;
 import io.gobridge.mqtt.chaos.replicated.History.Publish;
+import io.gobridge.mqtt.chaos.replicated.History.Replay;
 import io.gobridge.mqtt.chaos.replicated.History.Replica;
 import io.gobridge.mqtt.chaos.replicated.History.Report;
 import io.gobridge.mqtt.chaos.replicated.History.Request;
@@ -23,6 +24,7 @@ import io.gobridge.mqtt.runtime.Loss;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -35,7 +37,10 @@ class CheckerTests {
 
 	private static final int BAD = 211;
 
-	private static final Setup SETUP = new Setup("postgresql", 1, 2, 1, "single", true, 1, true, true);
+	private static final Setup SETUP = new Setup("postgresql", 1, 2, 1, "single", true, 1, true, true, 20);
+
+	/** The number of the replay, which is the time of its start. */
+	private static final long REPLAY = 25_050;
 
 	private static final CaughtUp CAUGHT_UP = new CaughtUp(40_000, 50_000);
 
@@ -66,6 +71,8 @@ class CheckerTests {
 
 	private final List<Request> requests = new ArrayList<>();
 
+	private final List<Replay> replays = new ArrayList<>();
+
 	private final List<String> unhealthy = new ArrayList<>();
 
 	private final List<String> deadPublishes = new ArrayList<>();
@@ -77,7 +84,8 @@ class CheckerTests {
 		for (int number = 1; number <= 300; number++) {
 			this.deliveries.put(number, new Delivery(number, number, number * 100L, number * 100L));
 			if (number != BAD) {
-				this.rows.add(new Row(number, "out/" + Setup.device(number), "t" + number, "leader", number * 100L));
+				this.rows.add(new Row(number, "out/" + Setup.device(number), "t" + number, "leader", number * 100L,
+						SETUP.session(number), number * 100L, 0));
 				this.received.add("t" + number);
 			}
 		}
@@ -102,7 +110,8 @@ class CheckerTests {
 						this.warnings, LATE_PUBLISHES),
 						new Replica("standby", "standby", life, this.standbyHindered, this.guestStarts, Set.of(), 0,
 								this.losses, List.of(), this.standbyPublishes)),
-				this.failovers, this.leases, this.requests, this.unhealthy, this.deadPublishes, CAUGHT_UP));
+				this.failovers, this.leases, this.requests, this.replays, this.unhealthy, this.deadPublishes,
+				CAUGHT_UP));
 	}
 
 	private void assertRejected(String violation) {
@@ -125,6 +134,35 @@ class CheckerTests {
 		loseRow(108);
 	}
 
+	/** Adds a correct replay of the default route, from second 15 on. */
+	private void replay() {
+		this.replays.add(new Replay("default", 15_000, Long.MAX_VALUE, null, new Span(25_010, 25_090), true));
+		for (int number = 150; number <= 250; number++) {
+			if (number != BAD && SETUP.session(number).equals("default")) {
+				addReplayed(number, "default");
+			}
+		}
+	}
+
+	/** Adds a row of the replay, before the rows that follow the replay. */
+	private Row addReplayed(int number, String route) {
+		Row row = new Row(number, "out/" + Setup.device(number), "r" + this.rows.size(), "leader", REPLAY + 1, route,
+				number * 100L, REPLAY);
+		int position = (int) this.rows.stream().filter((other) -> other.calledAt() <= row.calledAt()).count();
+		this.rows.add(position, row);
+		publishInOrder();
+		return row;
+	}
+
+	private void publishInOrder() {
+		this.received.clear();
+		this.rows.forEach((row) -> this.received.add(row.token()));
+	}
+
+	private Row replayed(int number) {
+		return this.rows.stream().filter((row) -> row.number() == number && !row.isOrdinary()).findAny().orElseThrow();
+	}
+
 	@Test
 	void aCorrectHistoryPasses() {
 		assertThat(check().violations()).isEmpty();
@@ -139,7 +177,7 @@ class CheckerTests {
 
 	@Test
 	void aDoubledRowIsRejected() {
-		this.rows.add(new Row(300, "out/0", "again", "leader", 31_000));
+		this.rows.add(new Row(300, "out/0", "again", "leader", 31_000, "default", 30_000, 0));
 		this.received.add("again");
 		assertRejected("Rule 1, doubled rows");
 	}
@@ -329,6 +367,98 @@ class CheckerTests {
 		this.requests.add(new Request("paused", "default", 0, new Span(40_000, 40_000), true));
 		assertThat(check().violations()).isEmpty();
 		assertThat(check().excuses()).isEqualTo(Map.of(Excuse.REQUEST_COMMIT_LOST, 1));
+	}
+
+	@Test
+	void aCorrectReplayPasses() {
+		replay();
+		assertThat(check().violations()).isEmpty();
+		assertThat(check().excuses()).isEmpty();
+	}
+
+	@Test
+	void aReplayedRowDoesNotReplaceTheOrdinaryOne() {
+		replay();
+		this.rows.removeIf((row) -> row.number() == 200 && row.isOrdinary());
+		assertRejected("Rule 1, missing messages");
+	}
+
+	@Test
+	void aConfirmedReplayWithoutRowsIsRejectedAndAnUnconfirmedOneIsNot() {
+		Span time = new Span(25_010, 25_090);
+		this.replays.add(new Replay("default", 15_000, Long.MAX_VALUE, null, time, false));
+		assertThat(check().violations()).isEmpty();
+		this.replays.add(new Replay("default", 15_000, 24_000, "in/default/0", time, true));
+		assertRejected("Rule 10, messages missing from a replay: 2");
+	}
+
+	@Test
+	void aReplayNeedNotReachBeyondTheRetention() {
+		this.replays.add(new Replay("default", 0, 5_000, null, new Span(25_010, 25_090), true));
+		assertThat(check().violations()).isEmpty();
+	}
+
+	@Test
+	void aTakeoverDuringAReplayExcusesNothing() {
+		replay();
+		lease(28_000, 2, 0, "standby");
+		this.rows.remove(replayed(250));
+		assertRejected("Rule 10, messages missing from a replay: 1");
+	}
+
+	@Test
+	void aTakeoverBeforeAReplayExcusesOnlyTheLastMessagesOfTheLease() {
+		replay();
+		lease(19_000, 1, 76, "leader");
+		lease(21_000, 2, 0, "standby");
+		this.rows.remove(replayed(200));
+		assertThat(check().violations()).isEmpty();
+		assertThat(check().excuses()).isEqualTo(Map.of(Excuse.HANDLED_MESSAGE_IN_BACKLOG, 1));
+		this.rows.remove(replayed(150));
+		assertRejected("Rule 10, messages missing from a replay: 1");
+	}
+
+	@Test
+	void aReplayWhoseCommitTheDatabaseLostIsExcused() {
+		Row kept = this.rows.get(107);
+		failOver();
+		this.rows.add(107, kept);
+		this.replays.add(new Replay("default", 5_000, Long.MAX_VALUE, null, new Span(12_000, 12_100), true));
+		assertThat(check().violations()).isEmpty();
+		assertThat(check().excuses()).isEqualTo(Map.of(Excuse.REQUEST_COMMIT_LOST, 1));
+	}
+
+	@Test
+	void aRowThatOneReplayDoubledIsRejected() {
+		replay();
+		addReplayed(250, "default");
+		assertRejected("Rule 10, doubled rows");
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "100, default", "211, default", "202, default", "202, guest" })
+	void aReplayedMessageThatNobodyAskedForIsRejected(int number, String route) {
+		addReplayed(number, route);
+		replay();
+		assertRejected("Rule 10, replayed rows that no request selected: 1");
+	}
+
+	@Test
+	void aReplayOutOfOrderIsRejected() {
+		replay();
+		Collections.swap(this.rows, this.rows.indexOf(replayed(150)), this.rows.indexOf(replayed(200)));
+		publishInOrder();
+		assertRejected("Rule 10, replayed rows out of order");
+	}
+
+	@Test
+	void aNewerMessageThatOvertookAReplayIsRejected() {
+		replay();
+		Row last = replayed(250);
+		this.rows.remove(last);
+		this.rows.add(last);
+		publishInOrder();
+		assertRejected("Rule 10, newer rows before a replay's");
 	}
 
 	@Test

@@ -134,6 +134,9 @@ final class Cluster implements AutoCloseable {
 		if (this.inbox != this.application) {
 			keys.add("jdbc.url=" + this.inbox.url(toInbox));
 		}
+		if (this.setup.retention() > 0) {
+			keys.add("inbox.retention=" + this.setup.retention() + "s");
+		}
 		for (String session : this.setup.configuredSessions()) {
 			String prefix = session.equals("default") ? "" : "sessions." + session + ".";
 			keys.add(prefix + "url=mqtt://127.0.0.1:" + toBroker.port());

@@ -75,7 +75,8 @@ final class Database implements AutoCloseable {
 			// The table reading has no unique key, so a message that is handled twice
 			// shows as two rows.
 			jdbc().execute("create table reading (position serial, number int, topic varchar(40), token varchar(40), "
-					+ "process varchar(10), called_at bigint, route varchar(10), revision int)");
+					+ "process varchar(10), called_at bigint, route varchar(10), revision int, "
+					+ "received_at bigint, replay bigint)");
 			jdbc().execute("create table route (id varchar(10) primary key, revision int)");
 			setup.sessionNames().forEach((route) -> jdbc().update("insert into route values (?, 0)", route));
 			Guest.createTable(jdbc());
@@ -189,9 +190,11 @@ final class Database implements AutoCloseable {
 
 	List<Row> rows() {
 		return !this.hasRows ? List.of()
-				: jdbc().query("select number, topic, token, process, called_at from reading order by position",
+				: jdbc().query(
+						"select number, topic, token, process, called_at, route, received_at, replay "
+								+ "from reading order by position",
 						(row, index) -> new Row(row.getInt(1), row.getString(2), row.getString(3), row.getString(4),
-								row.getLong(5)));
+								row.getLong(5), row.getString(6), row.getLong(7), row.getLong(8)));
 	}
 
 	/** Reads the leases, keyed by session name. */

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 
 import io.gobridge.mqtt.chaos.replicated.MeterApplication.Work;
+import io.gobridge.mqtt.route.MqttRouteContext;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.topology.MqttTopology;
 import io.gobridge.mqtt.topology.MqttTopologyManager;
@@ -111,18 +112,18 @@ final class EditedRoutes implements MqttTopologyProvider {
 		if (handler.equals("batch")) {
 			route.batchSize(size)
 				.batchTimeout(Duration.ofMillis(50))
-				.batchHandler(Integer.class, (numbers, contexts) -> store(session, revision, numbers));
+				.batchHandler(Integer.class, (numbers, contexts) -> store(session, revision, numbers, contexts));
 			return;
 		}
 		if (handler.equals("shared")) {
 			route.transactionSize(size);
 		}
-		route.handler(Integer.class, (number, context) -> store(session, revision, List.of(number)));
+		route.handler(Integer.class, (number, context) -> store(session, revision, List.of(number), List.of(context)));
 	}
 
-	private void store(String session, int revision, List<Integer> numbers) {
-		this.transaction
-			.executeWithoutResult((status) -> numbers.forEach((number) -> this.work.handle(session, revision, number)));
+	private void store(String session, int revision, List<Integer> numbers, List<MqttRouteContext> contexts) {
+		this.transaction.executeWithoutResult((status) -> this.work.handle(session, revision, numbers,
+				contexts.stream().map(MqttRouteContext::delivery).toList()));
 	}
 
 }

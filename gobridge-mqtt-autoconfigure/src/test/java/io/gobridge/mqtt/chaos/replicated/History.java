@@ -27,8 +27,24 @@ import io.gobridge.mqtt.broker.TcpTap;
  */
 record History(Setup setup, Set<Integer> confirmed, Map<Integer, Delivery> deliveries, List<Row> rows,
 		Map<String, Integer> deadLetters, List<String> received, List<Replica> replicas, List<Failover> failovers,
-		List<LeaseChange> leases, List<Request> requests, List<String> unhealthy, List<String> deadPublishes,
-		CaughtUp caughtUp) {
+		List<LeaseChange> leases, List<Request> requests, List<Replay> replays, List<String> unhealthy,
+		List<String> deadPublishes, CaughtUp caughtUp) {
+
+	/** The rows that no replay has caused. */
+	List<Row> ordinaryRows() {
+		return this.rows.stream().filter(Row::isOrdinary).toList();
+	}
+
+	/**
+	 * Whether the broker delivered message {@code number} after message {@code than}.
+	 * Returns false if redeliveries have reversed their order, since either order of the
+	 * rows is then right.
+	 */
+	boolean wasDeliveredLater(int number, int than) {
+		Delivery one = this.deliveries.get(number);
+		Delivery other = this.deliveries.get(than);
+		return one.first() > other.first() && one.last() > other.last();
+	}
 
 	/**
 	 * When the sessions had caught up after the last fault.
@@ -104,8 +120,17 @@ record History(Setup setup, Set<Integer> confirmed, Map<Integer, Delivery> deliv
 	 *
 	 * @param number the message's number, its negative for a redriven dead letter, or 0
 	 * for a row inserted outside a handler
+	 * @param receivedAt the message's {@code receivedAt()}
+	 * @param replay the number of the message's replay, which is the time of the replay's
+	 * start, or 0
 	 */
-	record Row(int number, String topic, String token, String process, long calledAt) {
+	record Row(int number, String topic, String token, String process, long calledAt, String route, long receivedAt,
+			long replay) {
+
+		boolean isOrdinary() {
+			return this.replay == 0;
+		}
+
 	}
 
 	/**
@@ -186,6 +211,16 @@ record History(Setup setup, Set<Integer> confirmed, Map<Integer, Delivery> deliv
 	 * @param number the message number of that dead letter
 	 */
 	record Request(String action, String subject, int number, Span time, boolean confirmed) {
+	}
+
+	/**
+	 * An operator's second request for a replay, unless it was refused.
+	 *
+	 * @param until {@link Long#MAX_VALUE} if the range has no end
+	 * @param topic the only topic to replay, or {@code null} for all
+	 * @param confirmed false if the request's outcome is unknown
+	 */
+	record Replay(String route, long from, long until, String topic, Span time, boolean confirmed) {
 	}
 
 }

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.broker.TcpTap.Direction;
 import io.gobridge.mqtt.chaos.World;
@@ -70,6 +71,8 @@ final class Injector {
 
 	private final AtomicInteger pauses = new AtomicInteger();
 
+	private final AtomicInteger replays = new AtomicInteger();
+
 	private final Queue<CompletableFuture<Void>> running = new ConcurrentLinkedQueue<>();
 
 	/** Creates an injector that starts replacement replicas with the given engine. */
@@ -124,6 +127,7 @@ final class Injector {
 			case BURST -> during(step, (begins) -> replica.order(begins ? "burst" : "steady"));
 			case EDIT -> replica.order("edit");
 			case GUEST -> replica.order("guest");
+			case REPLAY -> replay(step, replica);
 			case DEPLOY -> {
 				return deploy(replica);
 			}
@@ -267,6 +271,22 @@ final class Injector {
 		this.log.accept("resume " + route + " confirmed");
 		taken.set(false);
 		return true;
+	}
+
+	private void replay(Step step, ReplicaProcess through) {
+		int index = this.replays.getAndIncrement();
+		Setup setup = this.cluster.setup;
+		String route = setup.configuredSessions().get(index % setup.sessions());
+		long now = System.currentTimeMillis();
+		long range = (long) (step.seconds() * 1000);
+		String topic = (index % 4 != 3) ? null
+				: IntStream.range(0, Setup.DEVICES)
+					.filter((device) -> setup.session(device).equals(route))
+					.mapToObj(setup::topic)
+					.findFirst()
+					.orElseThrow();
+		this.log.accept("replay " + route + ": " + this.requests.replay(through, route, now - range,
+				(index % 4 == 2) ? now - range / 3 : Long.MAX_VALUE, topic));
 	}
 
 	private boolean redrive(ReplicaProcess through) {

@@ -11,10 +11,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 import io.gobridge.mqtt.actuate.MqttSessionParts;
+import io.gobridge.mqtt.deadletter.StoredDelivery;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.harness.ChildApplication;
 import io.gobridge.mqtt.harness.RunningApplication;
 import io.gobridge.mqtt.harness.TestApplication;
+import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.publish.DurablePublish;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.route.MqttRoute;
@@ -172,21 +174,27 @@ class MeterApplication implements ChildApplication.Answers {
 			this.setup = Setup.parse(environment.getRequiredProperty("setup"));
 		}
 
-		void handle(String session, int number) {
-			handle(session, 0, number);
+		void handle(String session, int revision, List<Integer> numbers, List<MqttDelivery> deliveries) {
+			for (int i = 0; i < numbers.size(); i++) {
+				handle(session, revision, numbers.get(i), deliveries.get(i));
+			}
 		}
 
-		void handle(String session, int revision, int number) {
-			if (this.setup.isBad(number)) {
+		void handle(String session, int revision, int number, MqttDelivery delivery) {
+			// The engine of a release may have no replays.
+			long replay = (this.setup.retention() > 0) ? StoredDelivery.of(delivery).replay() : 0;
+			// A replay must leave out dead letters. If it does not, a row shows that.
+			if (this.setup.isBad(number) && replay == 0) {
 				throw new IllegalArgumentException("A bad reading");
 			}
 			// A redriven dead letter has a negative number. It gets its own topic, since
 			// it is not ordered with its device's other messages.
-			store(session, revision, number, (number < 0) ? "out/redrive" + number : "out/" + Setup.device(number));
+			store(session, revision, number, (number < 0) ? "out/redrive" + number : "out/" + Setup.device(number),
+					delivery.receivedAt().toEpochMilli(), replay);
 		}
 
 		DurablePublish request() {
-			DurablePublish publish = store("default", 0, 0, "out/" + this.process);
+			DurablePublish publish = store("default", 0, 0, "out/" + this.process, 0, 0);
 			publish.stored().whenComplete((none, failure) -> {
 				if (failure != null) {
 					ChildApplication.tell("unstored");
@@ -195,12 +203,14 @@ class MeterApplication implements ChildApplication.Answers {
 			return publish;
 		}
 
-		private DurablePublish store(String session, int revision, int number, String topic) {
+		private DurablePublish store(String session, int revision, int number, String topic, long receivedAt,
+				long replay) {
 			String token = this.process + "-" + this.tokens.incrementAndGet();
 			this.jdbc.update(
-					"insert into reading (number, topic, token, process, called_at, route, revision) "
-							+ "values (?, ?, ?, ?, ?, ?, ?)",
-					number, topic, token, this.process, System.currentTimeMillis(), session, revision);
+					"insert into reading (number, topic, token, process, called_at, route, revision, received_at, replay) "
+							+ "values (?, ?, ?, ?, ?, ?, ?, ?, ?)",
+					number, topic, token, this.process, System.currentTimeMillis(), session, revision, receivedAt,
+					replay);
 			MqttOperations template = session.equals(Guest.NAME)
 					? this.beans.getBean(MqttTopologyManager.class).template(session)
 					: this.beans.getBean(SessionEngines.class).get(session).template();
@@ -218,8 +228,8 @@ class MeterApplication implements ChildApplication.Answers {
 
 		@MqttRoute(id = "default", topic = "in/default/+")
 		@Transactional
-		void store(int number) {
-			this.work.handle("default", number);
+		void store(int number, MqttDelivery delivery) {
+			this.work.handle("default", 0, number, delivery);
 		}
 
 	}
@@ -231,8 +241,8 @@ class MeterApplication implements ChildApplication.Answers {
 
 		@MqttRoute(id = "second", topic = "in/second/+", session = "second")
 		@Transactional
-		void store(int number) {
-			this.work.handle("second", number);
+		void store(int number, MqttDelivery delivery) {
+			this.work.handle("second", 0, number, delivery);
 		}
 
 	}
@@ -244,8 +254,8 @@ class MeterApplication implements ChildApplication.Answers {
 
 		@MqttRoute(id = "default", topic = "in/default/+", batchSize = "" + Setup.BATCH_SIZE, batchTimeout = "50ms")
 		@Transactional
-		void store(List<Integer> numbers) {
-			numbers.forEach((number) -> this.work.handle("default", number));
+		void store(List<Integer> numbers, List<MqttDelivery> deliveries) {
+			this.work.handle("default", 0, numbers, deliveries);
 		}
 
 	}
@@ -258,8 +268,8 @@ class MeterApplication implements ChildApplication.Answers {
 		@MqttRoute(id = "second", topic = "in/second/+", session = "second", batchSize = "" + Setup.BATCH_SIZE,
 				batchTimeout = "50ms")
 		@Transactional
-		void store(List<Integer> numbers) {
-			numbers.forEach((number) -> this.work.handle("second", number));
+		void store(List<Integer> numbers, List<MqttDelivery> deliveries) {
+			this.work.handle("second", 0, numbers, deliveries);
 		}
 
 	}

@@ -17,6 +17,9 @@ final class RandomSchedule {
 
 	private static final int EPISODES = 4;
 
+	/** In seconds. With the shorter one, kept messages are removed during the round. */
+	private static final List<Integer> RETENTIONS = List.of(20, 0, 3600);
+
 	private static final List<Action> MAIN = List.of(Action.KILL, Action.KILL, Action.FREEZE, Action.DEPLOY, Action.CUT,
 			Action.CUT, Action.SILENCE, Action.RESTART, Action.CRASH, Action.BLOCK, Action.BLOCK);
 
@@ -40,32 +43,42 @@ final class RandomSchedule {
 	 */
 	private final SplittableRandom routes;
 
+	/** A separate generator too, so that replays leave a seed's other steps alone. */
+	private final SplittableRandom replays;
+
+	/** When the main fault of each episode strikes. */
+	private final List<Double> strikes = new ArrayList<>();
+
 	private final List<Step> steps = new ArrayList<>();
 
 	private RandomSchedule(long seed) {
 		this.random = new SplittableRandom(seed);
-		this.routes = new SplittableRandom(seed).split();
+		SplittableRandom parent = new SplittableRandom(seed);
+		this.routes = parent.split();
+		this.replays = parent.split();
 	}
 
 	static Schedule of(long seed) {
-		return of(seed, null);
+		return of(seed, null, true);
 	}
 
 	/**
 	 * Returns the schedule for a seed. Every fifth seed runs on MariaDB.
 	 * @param provided whether the routes and one session come from a topology provider,
 	 * or {@code null} to let the seed choose
+	 * @param mayRetain whether the seed may choose a retention, and with it replays
 	 */
-	static Schedule of(long seed, Boolean provided) {
-		return new RandomSchedule(seed).create((seed % 5 == 0) ? "mariadb" : "postgresql", provided);
+	static Schedule of(long seed, Boolean provided, boolean mayRetain) {
+		return new RandomSchedule(seed).create((seed % 5 == 0) ? "mariadb" : "postgresql", provided,
+				mayRetain ? RETENTIONS.get(Math.floorMod(seed, RETENTIONS.size())) : 0);
 	}
 
-	private Schedule create(String platform, Boolean provided) {
+	private Schedule create(String platform, Boolean provided, int retention) {
 		boolean chosen = this.routes.nextBoolean();
 		boolean hasProvider = (provided != null) ? provided : chosen;
 		Setup setup = new Setup(platform, pick(List.of(1, 1, 1, 2)), pick(List.of(2, 2, 3)), pick(List.of(1, 1, 2)),
 				pick(List.of("single", "shared", "batch")), pick(List.of(true, true, false)), pick(List.of(1, 4)),
-				hasProvider, hasProvider);
+				hasProvider, hasProvider, retention);
 		double at = 1;
 		for (int episode = 0; episode < EPISODES; episode++) {
 			at = episode(at, setup.isPostgreSql() && chance(0.45)) + between(1, 6);
@@ -80,7 +93,20 @@ final class RandomSchedule {
 				.filter((fault) -> this.routes.nextInt(3) > 0)
 				.forEach((fault) -> addEdit(fault, Action.GUEST));
 		}
+		if (retention > 0) {
+			this.strikes.forEach(this::addReplay);
+		}
 		return new Schedule(setup, this.steps);
+	}
+
+	/**
+	 * Adds a replay that a main fault hits while it starts or runs, or else one that
+	 * begins during the recovery. Its range is short, so that the round takes no longer.
+	 */
+	private void addReplay(double strike) {
+		double delay = (this.replays.nextInt(4) > 0) ? -this.replays.nextDouble(2.5) : this.replays.nextDouble(10);
+		add(strike + delay, Action.REPLAY, this.replays.nextBoolean() ? Role.LEADER : Role.STANDBY, null,
+				this.replays.nextDouble(3, 10));
 	}
 
 	/**
@@ -96,6 +122,7 @@ final class RandomSchedule {
 	/** Adds an episode, and returns the time at which its main fault ends. */
 	private double episode(double begin, boolean failover) {
 		double strike = begin + between(2, 5);
+		this.strikes.add(strike);
 		double end;
 		if (failover) {
 			double lag = between(0.5, strike - begin);

@@ -63,9 +63,10 @@ public final class Round {
 	 * Creates the round of a seed.
 	 * @param provided whether routes come from a topology provider, or {@code null} to
 	 * let the seed choose
+	 * @param mayRetain whether the seed may choose a retention, and with it replays
 	 */
-	public static Round ofSeed(long seed, Boolean provided) {
-		return new Round("seed-" + seed, RandomSchedule.of(seed, provided));
+	public static Round ofSeed(long seed, Boolean provided, boolean mayRetain) {
+		return new Round("seed-" + seed, RandomSchedule.of(seed, provided, mayRetain));
 	}
 
 	/**
@@ -148,8 +149,8 @@ public final class Round {
 					traffic.received().stream().map(TestClient.Received::payload).toList(),
 					cluster.replicas.stream().map(ReplicaProcess::history).toList(),
 					injector.failovers.stream().sorted(Comparator.comparing(History.Failover::cutAt)).toList(),
-					List.copyOf(cluster.leaseChanges), List.copyOf(injector.requests.sent), unhealthy,
-					cluster.inbox.deadPublishes(), caughtUp);
+					List.copyOf(cluster.leaseChanges), List.copyOf(injector.requests.sent),
+					List.copyOf(injector.requests.replays), unhealthy, cluster.inbox.deadPublishes(), caughtUp);
 			Verdict verdict = Checker.check(history);
 			verdict.reject(7, "blocks of writes with too many connections", injector.crowdedBlocks);
 			log(this.name + ": " + totals.add(history, injector.injected, traffic.bursts(),
@@ -232,7 +233,7 @@ public final class Round {
 
 	/**
 	 * Returns a problem unless each device of the sessions has had a row inserted since
-	 * the given time. The row may come from a backlog.
+	 * the given time. The row may come from a backlog, but not from a replay.
 	 */
 	private static List<String> silentDevices(Cluster cluster, List<String> sessions, long since) {
 		long expected = IntStream.range(0, Setup.DEVICES)
@@ -240,7 +241,8 @@ public final class Round {
 			.filter(sessions::contains)
 			.count();
 		int devices = cluster.application.jdbc()
-			.queryForObject("select count(distinct topic) from reading where number > 0 and called_at > ?",
+			.queryForObject(
+					"select count(distinct topic) from reading where number > 0 and replay = 0 and called_at > ?",
 					Integer.class, since);
 		return (devices == expected) ? List.of() : List.of("only " + devices + " devices have new rows");
 	}
@@ -296,7 +298,7 @@ public final class Round {
 		open.removeIf((number) -> number < from);
 		open.removeAll(cluster.inbox.deadLetters().values());
 		List<Row> rows = cluster.application.rows();
-		rows.stream().map(Row::number).forEach(open::remove);
+		rows.stream().filter(Row::isOrdinary).map(Row::number).forEach(open::remove);
 		boolean drained = cluster.serving().stream().allMatch(Round::hasEmptyInbox);
 		int unsent = cluster.application.unsentPublishes();
 		return (open.isEmpty() && drained && unsent == 0) ? List.of()

@@ -14,7 +14,8 @@ import org.springframework.util.Assert;
  * A seed chooses both, and every fifth seed runs on MariaDB. At the end, links to the
  * broker pause, flap or are narrow. About half of the seeds also edit provided routes
  * during the faults, and add, change and remove a provided session. A seed has the same
- * faults with either kind of route.
+ * faults with either kind of route. Two in three seeds have a retention, and replay
+ * routes shortly before faults.
  */
 record Schedule(Setup setup, List<Step> steps) {
 
@@ -27,6 +28,8 @@ record Schedule(Setup setup, List<Step> steps) {
 			Assert.isTrue(step.action() != Step.Action.EDIT || setup.provided(),
 					() -> "'" + step + "' needs provided=true");
 			Assert.isTrue(step.action() != Step.Action.GUEST || setup.guest(), () -> "'" + step + "' needs guest=true");
+			Assert.isTrue(step.action() != Step.Action.REPLAY || setup.retention() > 0,
+					() -> "'" + step + "' needs retention=<seconds>");
 		}
 		steps = steps.stream().sorted(Comparator.comparingDouble(Step::at)).toList();
 	}

@@ -41,9 +41,17 @@ class ScheduleTests {
 	@Test
 	void aProviderOnlyAddsEditsToTheStepsOfASeed() {
 		for (long seed = 0; seed < 20; seed++) {
-			assertThat(RandomSchedule.of(seed, true).steps())
+			assertThat(RandomSchedule.of(seed, true, true).steps())
 				.filteredOn((step) -> step.action() != Step.Action.EDIT && step.action() != Step.Action.GUEST)
-				.isEqualTo(RandomSchedule.of(seed, false).steps());
+				.isEqualTo(RandomSchedule.of(seed, false, true).steps());
+		}
+	}
+
+	@Test
+	void aRetentionOnlyAddsReplaysToTheStepsOfASeed() {
+		for (long seed = 0; seed < 20; seed++) {
+			assertThat(RandomSchedule.of(seed).steps()).filteredOn((step) -> step.action() != Step.Action.REPLAY)
+				.isEqualTo(RandomSchedule.of(seed, null, false).steps());
 		}
 	}
 
@@ -58,6 +66,8 @@ class ScheduleTests {
 			.withMessageContaining("needs provided=true");
 		assertThatIllegalArgumentException().isThrownBy(() -> Schedule.parse(SETUP + "; 1 guest leader 0"))
 			.withMessageContaining("needs guest=true");
+		assertThatIllegalArgumentException().isThrownBy(() -> Schedule.parse(SETUP + "; 1 replay leader 5"))
+			.withMessageContaining("needs retention=");
 		assertThatIllegalArgumentException().isThrownBy(() -> Schedule.parse("platform=mariadb"))
 			.withMessageContaining("lacks databases=");
 	}

@@ -19,9 +19,10 @@ import org.springframework.util.Assert;
  * @param sessions the number of configured sessions, 1 or 2
  * @param provided whether the routes come from a table, and not from annotations
  * @param guest whether there is also a provided session, the {@link Guest}
+ * @param retention for how many seconds the inbox keeps handled messages, or 0
  */
 record Setup(String platform, int databases, int replicas, int sessions, String handler, boolean deduplicate,
-		int concurrency, boolean provided, boolean guest) {
+		int concurrency, boolean provided, boolean guest, int retention) {
 
 	static final String APPLICATION = "meters";
 
@@ -68,7 +69,7 @@ record Setup(String platform, int databases, int replicas, int sessions, String 
 				Integer.parseInt(value.apply("replicas")), Integer.parseInt(value.apply("sessions")),
 				value.apply("handler"), Boolean.parseBoolean(value.apply("deduplicate")),
 				Integer.parseInt(value.apply("concurrency")), Boolean.parseBoolean(values.get("provided")),
-				Boolean.parseBoolean(values.get("guest")));
+				Boolean.parseBoolean(values.get("guest")), Integer.parseInt(values.getOrDefault("retention", "0")));
 	}
 
 	boolean isPostgreSql() {
@@ -118,7 +119,8 @@ record Setup(String platform, int databases, int replicas, int sessions, String 
 	public String toString() {
 		return "platform=%s databases=%d replicas=%d sessions=%d handler=%s deduplicate=%s concurrency=%d".formatted(
 				this.platform, this.databases, this.replicas, this.sessions, this.handler, this.deduplicate,
-				this.concurrency) + (this.provided ? " provided=true" : "") + (this.guest ? " guest=true" : "");
+				this.concurrency) + (this.provided ? " provided=true" : "") + (this.guest ? " guest=true" : "")
+				+ ((this.retention > 0) ? " retention=" + this.retention : "");
 	}
 
 }

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param server the server that the fault strikes, or {@code null} if the action takes
  * none
  * @param seconds how long the fault lasts; for a failover, how long the standby database
- * lags beforehand
+ * lags beforehand; for a replay, how far back it reaches
  */
 record Step(double at, Action action, Role replica, Server server, double seconds) {
 
@@ -109,6 +109,12 @@ record Step(double at, Action action, Role replica, Server server, double second
 		PAUSE(true, false),
 
 		REDRIVE(true, false),
+
+		/**
+		 * Replays the last seconds to a route, through the replica. Of every four
+		 * replays, the third has an {@code until} and the fourth a {@code topicFilter}.
+		 */
+		REPLAY(true, false),
 
 		/**
 		 * Has the replica publish durably at full speed. This is load, and counts as no

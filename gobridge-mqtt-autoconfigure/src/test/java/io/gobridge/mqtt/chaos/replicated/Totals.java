@@ -31,6 +31,8 @@ public final class Totals {
 		round.put("sessionsChanged", (long) guest.changes());
 		round.put("sessionsRemoved", (long) guest.removals());
 		round.put("messages", (long) history.confirmed().size());
+		round.put("replays", history.replays().stream().filter(History.Replay::confirmed).count());
+		round.put("replayedRows", (long) history.rows().size() - history.ordinaryRows().size());
 		round.put("deviceBursts", (long) bursts);
 		round.put("publishes", (long) history.rows().size());
 		List<Publish> publishes = history.replicas()
