@@ -70,9 +70,11 @@ final class BacklogRequests {
 		if (!routes.isEmpty()) {
 			TopicFilter filter = random.nextBoolean() ? TopicFilter.of(Deployment.pick(FILTERS, random)) : null;
 			BacklogSelection selection = BacklogSelection.of(Deployment.pick(routes, random), filter, null);
+			int acknowledged = this.run.replays().storedSoFar();
 			control.scanner().count(new BacklogCursor(selection, 0)).thenAccept((count) -> {
 				this.violations.trace("counted ", count);
-				list(new Offer(control, count, new ArrayList<>()), new BacklogCursor(count.selection(), 0));
+				list(new Offer(control, count, new ArrayList<>(), acknowledged),
+						new BacklogCursor(count.selection(), 0));
 			});
 		}
 	}
@@ -92,7 +94,7 @@ final class BacklogRequests {
 
 	private void confirm(Offer offer) {
 		String route = offer.count.selection().route();
-		if (isBusy(offer.control, route)) {
+		if (isBusy(offer.control, route, false)) {
 			return;
 		}
 		this.violations.trace("discard for ", route, " of ", offer.messages);
@@ -102,7 +104,9 @@ final class BacklogRequests {
 			message.outcomes.add(lineage);
 			message.servedDirectly.addAll(lineage);
 		}
-		offer.control.discard(offer.count).stored().thenRun(() -> {
+		BacklogOrder order = offer.control.discard(offer.count);
+		this.run.replays().discardRequested(order, offer.acknowledged);
+		order.stored().thenRun(() -> {
 			if (!this.run.isKilled() && !offer.messages.isEmpty()) {
 				this.run.note(InboxEvent.DISCARD_STORED);
 				this.deployment.handlers.stream()
@@ -159,10 +163,17 @@ final class BacklogRequests {
 	}
 
 	private static boolean isBusy(BacklogControl control, String route) {
-		return control.orders().stream().anyMatch((order) -> order.route().equals(route) && order.outcome() == null);
+		return isBusy(control, route, true);
 	}
 
-	private record Offer(BacklogControl control, BacklogCount count, List<InboxMessage> messages) {
+	private static boolean isBusy(BacklogControl control, String route, boolean evenWithReplay) {
+		return control.orders()
+			.stream()
+			.anyMatch((order) -> order.route().equals(route) && order.outcome() == null
+					&& (evenWithReplay || order.action() != BacklogOrder.Action.REPLAY));
+	}
+
+	private record Offer(BacklogControl control, BacklogCount count, List<InboxMessage> messages, int acknowledged) {
 	}
 
 }

@@ -110,14 +110,19 @@ final class HandlerCalls {
 		}
 	}
 
-	private void begin(DeployedHandler handler, List<InboxMessage> messages) {
+	private void begin(DeployedHandler handler, List<InboxMessage> all) {
+		all.forEach((message) -> this.host.replays().begins(handler, message));
+		List<InboxMessage> messages = all.stream().filter((message) -> message.replay == 0).toList();
+		if (messages.isEmpty()) {
+			return;
+		}
 		messages.forEach((message) -> this.rules.begins(handler, message));
 		if (this.isolation == null) {
 			return;
 		}
 		this.isolation.enters(handler, messages);
 		Random random = this.host.random();
-		if (random.nextInt(8) == 0 && messages.stream().allMatch(this.host::mayWait)) {
+		if (random.nextInt(8) == 0 && all.stream().allMatch(this.host::mayWait)) {
 			this.slowCalls++;
 			this.host.process().sleep(Duration.ofMillis(random.nextBoolean() ? 0 : random.nextInt(400)));
 			this.slowCalls--;
@@ -138,6 +143,12 @@ final class HandlerCalls {
 		}
 		if (AbandonableCall.isCurrentAbandoned()) {
 			this.host.note(InboxEvent.SKIPPED_IN_CALL);
+			return;
+		}
+		if (failure == null) {
+			this.host.replays().succeeds(handler, message);
+		}
+		if (message.replay != 0) {
 			return;
 		}
 		if (failure == null) {
@@ -183,6 +194,8 @@ final class HandlerCalls {
 		InboxProcess process();
 
 		Random random();
+
+		Replays replays();
 
 		boolean isKilled();
 

@@ -31,10 +31,17 @@ enum InboxEvent {
 	// backlogs.
 	DISCARD_STORED, MOVE_STORED,
 
+	// The following events occur only in runs with a retention.
+	REPLAYED, REPLAY_STOPPED, REPLAY_COMPLETE, KEPT_CHECKED,
+
 	// The following events need an inbox in a database, and count at most once per run.
 	FAILED_COMMIT, UNANSWERED_COMMIT, LATE_COMMIT,
 
 	// The following events need a database that loses commits in failovers.
-	FAILOVER, FAILOVER_AFTER_RECOVERY, FAILOVER_DURING_RECOVERY, RECOVERY_DURING_STOP, HANDLER_COMMIT_LOST
+	FAILOVER, FAILOVER_AFTER_RECOVERY, FAILOVER_DURING_RECOVERY, RECOVERY_DURING_STOP, HANDLER_COMMIT_LOST;
+
+	boolean isOfReplay() {
+		return compareTo(REPLAYED) >= 0 && compareTo(KEPT_CHECKED) <= 0;
+	}
 
 }

@@ -86,6 +86,12 @@ final class InboxMessage {
 	/** The number of the process that this message was first sent to. */
 	int firstProcess;
 
+	/** The number of the replay, if this object stands for a replayed delivery. */
+	long replay;
+
+	/** When this message was first sent. Set only in runs with a retention. */
+	Instant firstArrival = Instant.EPOCH;
+
 	private @Nullable Duration expiry;
 
 	private Instant receivedAt = Instant.EPOCH;
@@ -128,6 +134,18 @@ final class InboxMessage {
 				&& this.outcomes.stream().noneMatch((served) -> served.contains(handler)))) {
 			this.owedTo.add(part);
 		}
+	}
+
+	void arrivesAt(Instant now) {
+		this.firstArrival = this.sent ? this.firstArrival : now;
+		this.receivedAt = now;
+	}
+
+	/** Returns a stand-in for this message in a replay, which the other rules ignore. */
+	InboxMessage replayedBy(long replay) {
+		InboxMessage replayed = new InboxMessage(this.number, this.topic, this.qos, this.size);
+		replayed.replay = replay;
+		return replayed;
 	}
 
 	MqttDelivery send() {

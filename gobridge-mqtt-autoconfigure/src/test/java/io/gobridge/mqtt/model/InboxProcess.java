@@ -117,6 +117,7 @@ final class InboxProcess {
 			.retry(retry)
 			.memory(setup.newMemory())
 			.inbox(inbox)
+			.retention(setup.retention())
 			.outages(outages)
 			.deadLetters(letters)
 			.degradations(this.degradations)

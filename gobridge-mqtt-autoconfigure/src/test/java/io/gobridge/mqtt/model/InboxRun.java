@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,6 +21,7 @@ import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
+import io.gobridge.mqtt.deadletter.StoredDelivery;
 import io.gobridge.mqtt.inbox.queue.BacklogCursor;
 import io.gobridge.mqtt.inbox.queue.BacklogPage;
 import io.gobridge.mqtt.inbox.queue.BacklogSelection;
@@ -124,6 +126,8 @@ final class InboxRun implements HandlerCalls.Host {
 
 	private final BacklogRequests requests;
 
+	private final Replays replays;
+
 	private final int largestPayload;
 
 	private int processNumber;
@@ -155,7 +159,7 @@ final class InboxRun implements HandlerCalls.Host {
 	private boolean damageReported;
 
 	private InboxRun(@Nullable DatabaseKind kind, long seed, boolean preset, boolean skips, boolean failsOver,
-			InboxFiles files, Violations violations, Map<InboxEvent, Long> counters) throws IOException {
+			boolean keeps, InboxFiles files, Violations violations, Map<InboxEvent, Long> counters) throws IOException {
 		this.random = new Random(seed * 0x9E3779B97F4A7C15L);
 		this.violations = violations;
 		this.counters = counters;
@@ -179,7 +183,10 @@ final class InboxRun implements HandlerCalls.Host {
 				(original, part) -> this.messages.forEach((message) -> message.followSplit(original, part)));
 		this.largestPayload = bulky ? 60_000 : Deployment.pick(List.of(400, 4000, 12_000, 20_000), this.random);
 		this.faults.percent = Deployment.pick(List.of(0, 5, 30), this.random);
-		this.setup = preset ? InboxSetup.withPreset(this.random, this.largestPayload <= 400) : InboxSetup.PLAIN;
+		InboxSetup setup = preset ? InboxSetup.withPreset(this.random, this.largestPayload <= 400) : InboxSetup.PLAIN;
+		this.setup = keeps ? setup.keeping((seed % 3 == 0) ? Duration.ofSeconds(20) : Duration.ofDays(1)) : setup;
+		this.replays = new Replays(this, this.deployment, violations, this.messages,
+				() -> this.volume.faults.failedReads() > 0);
 		// IsolationRules are not enforced in runs with operator requests or failovers. A
 		// skip or failover ends retries early, and lets an old handler call overlap later
 		// ones, which those rules forbid.
@@ -209,7 +216,8 @@ final class InboxRun implements HandlerCalls.Host {
 		try (InboxFiles files = new InboxFiles()) {
 			boolean skips = script.stream().anyMatch((step) -> step.action().isOfOperator());
 			boolean failsOver = script.stream().anyMatch((step) -> step.action() == InboxStep.Action.FAIL_OVER);
-			InboxRun run = new InboxRun(kind, seed, preset, skips, failsOver, files, violations, counters);
+			boolean keeps = script.stream().anyMatch((step) -> step.action() == InboxStep.Action.REPLAY);
+			InboxRun run = new InboxRun(kind, seed, preset, skips, failsOver, keeps, files, violations, counters);
 			try {
 				run.play(script);
 			}
@@ -270,9 +278,7 @@ final class InboxRun implements HandlerCalls.Host {
 		if (this.killed) {
 			endProcess();
 		}
-		if (backlog) {
-			this.eventsOfStep.forEach(this::count);
-		}
+		this.eventsOfStep.stream().filter((event) -> backlog || event.isOfReplay()).forEach(this::count);
 		this.eventsOfStep.clear();
 	}
 
@@ -341,6 +347,7 @@ final class InboxRun implements HandlerCalls.Host {
 			case SKIP -> skip();
 			case DISCARD -> request(this.requests::discard);
 			case MOVE -> request(this.requests::move);
+			case REPLAY -> request(this.replays::request);
 			case AWAIT_HEALTHY_KEYS -> awaitHealthyKeys();
 			default -> {
 				if (!this.deployment.handlers.isEmpty()) {
@@ -390,6 +397,7 @@ final class InboxRun implements HandlerCalls.Host {
 		InboxMessage message = messageOf(listed.delivery());
 		this.violations.trace("skip of ", message, " for ", handler);
 		this.rules.skipRequested(message);
+		this.replays.removalRequested();
 		router.skip(handler.id, listed.sequence()).thenAccept((result) -> {
 			if (!this.killed && result instanceof SkipResult.Skipped) {
 				this.violations.trace("skipped ", message);
@@ -554,6 +562,9 @@ final class InboxRun implements HandlerCalls.Host {
 			if (!message.sent) {
 				message.firstProcess = this.processNumber;
 			}
+			if (this.setup.retention() != null) {
+				message.arrivesAt(this.clock.now());
+			}
 			if (message.qos == 0) {
 				this.violations.trace("sent ", message);
 				this.qos0.sent(message);
@@ -592,7 +603,14 @@ final class InboxRun implements HandlerCalls.Host {
 	}
 
 	private InboxMessage messageOf(MqttDelivery delivery) {
-		return this.messages.get(InboxMessage.numberOf(delivery));
+		InboxMessage message = this.messages.get(InboxMessage.numberOf(delivery));
+		long replay = StoredDelivery.of(delivery).replay();
+		return (replay != 0) ? message.replayedBy(replay) : message;
+	}
+
+	@Override
+	public Replays replays() {
+		return this.replays;
 	}
 
 	@Override
@@ -633,6 +651,10 @@ final class InboxRun implements HandlerCalls.Host {
 		this.violations.trace("dead letter ", letter.metadata().code(), " of ", letter.metadata().route(), ": ",
 				message);
 		Set<DeployedHandler> lineage = Set.copyOf(this.deployment.lineageOf(letter.metadata().route()));
+		this.replays.givenUp(lineage, letter.metadata().route(), message, message.replay);
+		if (message.replay != 0) {
+			return;
+		}
 		message.outcomes.add(lineage);
 		if (letter.metadata().code() == DeadLetterCode.ROUTE_MISSING) {
 			count(InboxEvent.STRANDED);
@@ -672,6 +694,7 @@ final class InboxRun implements HandlerCalls.Host {
 
 	private void wentBack() {
 		this.rules.wentBack();
+		this.replays.wentBack();
 		this.calls.processEnded();
 		// Unacknowledged messages may be stored twice, since their write may have
 		// committed although its response was lost.
@@ -760,6 +783,7 @@ final class InboxRun implements HandlerCalls.Host {
 	private void crashed() {
 		noteFailedWrites();
 		this.rules.crashed();
+		this.replays.mayRepeat();
 		this.inFlight.values().forEach((message) -> message.resends++);
 	}
 
@@ -866,6 +890,7 @@ final class InboxRun implements HandlerCalls.Host {
 			noteFailedWrites();
 			if (this.volume.faults.refusedWrites() > refusedWrites && this.volume.hasJournal()) {
 				this.rules.stoppedWithJournal();
+				this.replays.mayRepeat();
 			}
 			else {
 				this.rules.checkpointed();
@@ -930,6 +955,9 @@ final class InboxRun implements HandlerCalls.Host {
 			count(InboxEvent.VOLUME_ENLARGED);
 			this.volume.enlarge();
 		}
+		if (this.setup.retention() != null) {
+			stopStrandedReplays();
+		}
 		require(this.requests::haveEnded, "A discard or move does not end");
 		require(this::isDrained, "The backlogs do not drain");
 		require(() -> stranded().equals(this.process.reported(Reason.INBOX_STRANDED)),
@@ -946,6 +974,25 @@ final class InboxRun implements HandlerCalls.Host {
 			.filter((message) -> !HandlingRules.isAccountedFor(message))
 			.forEach(this.requests::creditMoves);
 		this.messages.stream().filter((message) -> !HandlingRules.isAccountedFor(message)).forEach(this::checkLoss);
+		if (this.setup.retention() != null && this.violations.isEmpty()) {
+			this.replays.checkTotals();
+			this.deployment.handlers.forEach(this::replayAll);
+		}
+	}
+
+	private void stopStrandedReplays() {
+		stranded().forEach((route) -> {
+			this.replays.removalRequested();
+			this.process.router.backlogs().stopReplay(route);
+		});
+	}
+
+	private void replayAll(DeployedHandler handler) {
+		this.replays.begin(handler);
+		runTasks(Integer.MAX_VALUE);
+		Instant oldestKept = this.process.router.inbox().oldestKept();
+		require(() -> this.requests.haveEnded() && isDrained(), "The last replay does not end");
+		this.replays.checkLast(handler, oldestKept);
 	}
 
 	/**

@@ -55,6 +55,14 @@ record InboxStep(Action action, int seed) {
 		}).toList();
 	}
 
+	/** Adds steps in which an operator begins or stops a replay. */
+	static List<InboxStep> withReplays(List<InboxStep> script) {
+		return script.stream()
+			.flatMap((step) -> (Math.floorMod(step.seed >> 16, 6) != 0) ? Stream.of(step)
+					: Stream.of(step, new InboxStep(Action.REPLAY, step.seed + 2)))
+			.toList();
+	}
+
 	/** Replaces the disk faults of a script with failing SQL statements and kills. */
 	static List<InboxStep> onDatabase(List<InboxStep> script) {
 		return script.stream()
@@ -89,7 +97,7 @@ record InboxStep(Action action, int seed) {
 
 		// script() never picks the following actions. Methods such as withSkips() insert
 		// them.
-		SKIP(0), DISCARD(0), MOVE(0), FAIL_STATEMENTS(0), STALL_STANDBY(0), FAIL_OVER(0);
+		SKIP(0), DISCARD(0), MOVE(0), REPLAY(0), FAIL_STATEMENTS(0), STALL_STANDBY(0), FAIL_OVER(0);
 
 		private static final Set<Action> OF_DISK = EnumSet.range(FILL_VOLUME, BREAK_VOLUME);
 
@@ -100,7 +108,7 @@ record InboxStep(Action action, int seed) {
 		}
 
 		boolean isOfOperator() {
-			return this == SKIP || this == DISCARD || this == MOVE;
+			return this == SKIP || this == DISCARD || this == MOVE || this == REPLAY;
 		}
 
 	}

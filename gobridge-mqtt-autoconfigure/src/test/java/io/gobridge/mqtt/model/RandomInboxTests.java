@@ -18,6 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static java.util.function.UnaryOperator.identity;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -43,6 +44,8 @@ class RandomInboxTests {
 	private static final int PRESET_RUNS = 150;
 
 	private static final int SKIP_RUNS = 20;
+
+	private static final int REPLAY_RUNS = 150;
 
 	private static final int STEPS = 50;
 
@@ -72,6 +75,26 @@ class RandomInboxTests {
 	@Test
 	void aDiscardOrMoveWithThePresetLosesAndRepeatsNoOtherMessage() {
 		search(true, InboxStep::withOrders, SKIP_RUNS, EnumSet.of(InboxEvent.DISCARD_STORED));
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void replaysDeliverWhatIsKeptAndDisturbNoOtherMessage(boolean preset) {
+		search(preset, InboxStep::withReplays, REPLAY_RUNS,
+				EnumSet.range(InboxEvent.REPLAYED, InboxEvent.KEPT_CHECKED));
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void replaysLeaveOutWhatOperatorsHaveRemoved(boolean preset) {
+		search(preset, (script) -> InboxStep.withReplays(InboxStep.withOrders(script)), SKIP_RUNS,
+				Set.of(InboxEvent.REPLAYED));
+	}
+
+	@Test
+	void replaysOutlastTakeoversAndFailovers() {
+		search(DatabaseKind.H2, true, (script) -> InboxStep.withReplays(InboxStep.withFailovers(script)), SKIP_RUNS,
+				Set.of(InboxEvent.REPLAYED));
 	}
 
 	@ParameterizedTest

@@ -1,0 +1,267 @@
+package io.gobridge.mqtt.model;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+import io.gobridge.mqtt.inbox.queue.BacklogOrder;
+import io.gobridge.mqtt.inbox.queue.BacklogSelection;
+import io.gobridge.mqtt.router.inbox.BacklogControl;
+import io.gobridge.mqtt.topic.TopicFilter;
+
+/**
+ * Simulates an operator who begins and stops replays during an {@link InboxRun}, and
+ * checks what the replays deliver. The other rules do not see replayed messages, so they
+ * check that a replay disturbs no other message.
+ */
+final class Replays {
+
+	private final HandlerCalls.Host run;
+
+	private final Deployment deployment;
+
+	private final Violations violations;
+
+	private final List<InboxMessage> messages;
+
+	/** Whether the disk has hidden data, which may lose or repeat any message. */
+	private final BooleanSupplier damaged;
+
+	/** The replays by their number. */
+	private final Map<Long, Replay> replays = new HashMap<>();
+
+	/** The messages that a handler has had, and those that became its dead letters. */
+	private final Set<Work> handled = new HashSet<>();
+
+	private final Set<Work> givenUp = new HashSet<>();
+
+	/** The dead letters since the last crash, which no later replay may bring back. */
+	private final Set<Work> surelyGivenUp = new HashSet<>();
+
+	private final List<Erasure> erasures = new ArrayList<>();
+
+	/** Counts the events after which work may be repeated. */
+	private int crashes;
+
+	private int requests;
+
+	Replays(HandlerCalls.Host run, Deployment deployment, Violations violations, List<InboxMessage> messages,
+			BooleanSupplier damaged) {
+		this.run = run;
+		this.deployment = deployment;
+		this.violations = violations;
+		this.messages = messages;
+		this.damaged = damaged;
+	}
+
+	/** Begins a replay for a random route, or sometimes stops its replay. */
+	void request() {
+		if (this.deployment.handlers.isEmpty()) {
+			return;
+		}
+		Random random = this.run.random();
+		DeployedHandler handler = Deployment.pick(this.deployment.handlers, random);
+		if (random.nextInt(4) > 0) {
+			begin(handler);
+			return;
+		}
+		this.violations.trace("stop of the replay for ", handler);
+		this.requests++;
+		control().stopReplay(handler.id).thenRun(() -> this.run.note(InboxEvent.REPLAY_STOPPED));
+	}
+
+	void begin(DeployedHandler handler) {
+		Set<Work> excluded = Set.copyOf(this.surelyGivenUp);
+		List<Erasure> erased = this.erasures.stream().filter(Erasure::isComplete).toList();
+		this.violations.trace("replay for ", handler);
+		control().replay(control().plan(BacklogSelection.of(handler.id, null, null).since(Instant.EPOCH)))
+			.thenAccept((order) -> {
+				if (!this.run.isKilled()) {
+					this.violations.trace("replay of ", order.total(), " for ", handler);
+					this.replays.put(order.startedAt().toEpochMilli(), new Replay(handler, order, excluded, erased));
+				}
+			});
+	}
+
+	private BacklogControl control() {
+		return this.run.process().router.backlogs();
+	}
+
+	void begins(DeployedHandler handler, InboxMessage message) {
+		Replay replay = this.replays.get(message.replay);
+		if (message.replay == 0) {
+			this.replays.values()
+				.stream()
+				.filter((any) -> any.handler == handler && message.keepsItsPlace())
+				.forEach((any) -> any.newest.merge(message.topic, message.number, Math::max));
+		}
+		else if (replay != null && replay.handler == handler && !this.damaged.getAsBoolean()) {
+			replay.check(this.messages.get(message.number));
+		}
+	}
+
+	void succeeds(DeployedHandler handler, InboxMessage message) {
+		this.handled.add(new Work(handler, message.number));
+		Replay replay = this.replays.get(message.replay);
+		if (replay != null) {
+			this.violations.trace(handler.id, " replays ", message);
+			this.run.note(InboxEvent.REPLAYED);
+			boolean mayRepeat = replay.crashes != this.crashes || !this.messages.get(message.number).keepsItsPlace()
+					|| replay.handler != handler || this.damaged.getAsBoolean();
+			this.violations.unless(!replay.done.contains(message.number) || mayRepeat, "Replayed twice: ", message);
+			replay.done.add(message.number);
+		}
+	}
+
+	void givenUp(Set<DeployedHandler> lineage, String route, InboxMessage message, long number) {
+		lineage.forEach((handler) -> this.givenUp.add(new Work(handler, message.number)));
+		this.deployment.handlers.stream()
+			.filter((handler) -> handler.id.equals(route))
+			.forEach((handler) -> this.surelyGivenUp.add(new Work(handler, message.number, route)));
+		if (this.replays.containsKey(number)) {
+			this.replays.get(number).done.add(message.number);
+		}
+	}
+
+	/** How many of the first messages are sure to be stored, or to be gone. */
+	int storedSoFar() {
+		return (int) this.messages.stream().takeWhile((message) -> !message.owedTo.isEmpty()).count();
+	}
+
+	/** An operator skips or discards messages, possibly of a running replay. */
+	void removalRequested() {
+		this.requests++;
+	}
+
+	void discardRequested(BacklogOrder order, int sent) {
+		removalRequested();
+		if (order.selection().topicFilter() != null) {
+			this.erasures.add(new Erasure(order, order.selection().topicFilter(), sent));
+		}
+	}
+
+	void mayRepeat() {
+		this.crashes++;
+		this.surelyGivenUp.clear();
+	}
+
+	/** Forgets what a database may have lost in a failover. */
+	void wentBack() {
+		mayRepeat();
+		this.requests++;
+		this.erasures.replaceAll((erasure) -> new Erasure(erasure.order, erasure.filter, 0));
+	}
+
+	/** Checks, once all replays have ended, that each has delivered its messages. */
+	void checkTotals() {
+		long expiring = this.messages.stream().filter(InboxMessage::expires).count();
+		for (BacklogOrder order : control().orders()) {
+			Replay replay = this.replays.get(order.startedAt().toEpochMilli());
+			if (order.action() == BacklogOrder.Action.REPLAY && replay != null && replay.requests == this.requests
+					&& replay.deployment == this.deployment.number && !this.damaged.getAsBoolean()
+					&& (replay.crashes == this.crashes || order.outcome().message() == null)) {
+				this.run.note(InboxEvent.REPLAY_COMPLETE);
+				this.violations.unless(replay.done.size() + expiring >= order.done(), "The replay for ", replay.handler,
+						" has delivered ", replay.done.size(), " of ", order.done());
+			}
+		}
+	}
+
+	/**
+	 * Checks that a handler's last replay had all that the handler has had since a time.
+	 */
+	void checkLast(DeployedHandler handler, Instant oldestKept) {
+		Replay last = this.replays.entrySet()
+			.stream()
+			.max(Map.Entry.comparingByKey())
+			.map(Map.Entry::getValue)
+			.orElse(null);
+		if (last == null || last.handler != handler) {
+			this.violations.add("The last replay for " + handler + " has not begun");
+			return;
+		}
+		for (InboxMessage message : this.messages) {
+			Work work = new Work(handler, message.number);
+			boolean mayBeGone = message.expires() || message.skips > 0 || this.givenUp.contains(work)
+					|| this.damaged.getAsBoolean() || oldestKept == null
+					|| !message.firstArrival.isAfter(oldestKept.plusMillis(1))
+					|| this.erasures.stream().anyMatch((erasure) -> erasure.filter.matches(message.topic));
+			if (this.handled.contains(work) && handler.subscribes(message.topic) && !mayBeGone) {
+				this.run.note(InboxEvent.KEPT_CHECKED);
+				this.violations.unless(last.done.contains(message.number), "Not replayed for ", handler, ": ", message);
+			}
+		}
+	}
+
+	private record Work(DeployedHandler handler, int message, String route) {
+
+		Work(DeployedHandler handler, int message) {
+			this(handler, message, "");
+		}
+
+	}
+
+	/** A discard of the messages on some topics, among the first that were sent. */
+	private record Erasure(BacklogOrder order, TopicFilter filter, int sent) {
+
+		boolean isComplete() {
+			return this.order.outcome() != null;
+		}
+
+	}
+
+	private final class Replay {
+
+		final DeployedHandler handler;
+
+		final int crashes = Replays.this.crashes;
+
+		final int requests = Replays.this.requests;
+
+		final int deployment = Replays.this.deployment.number;
+
+		final String route;
+
+		final Set<Work> excluded;
+
+		final List<Erasure> erased;
+
+		final List<Integer> done = new ArrayList<>();
+
+		final Set<Integer> begun = new HashSet<>();
+
+		/** By topic, the newest message that the handler has begun since the start. */
+		final Map<String, Integer> newest = new HashMap<>();
+
+		Replay(DeployedHandler handler, BacklogOrder order, Set<Work> excluded, List<Erasure> erased) {
+			this.handler = handler;
+			this.route = order.route();
+			this.excluded = excluded;
+			this.erased = erased;
+		}
+
+		void check(InboxMessage message) {
+			if (!message.keepsItsPlace() || !this.begun.add(message.number)) {
+				return;
+			}
+			Violations violations = Replays.this.violations;
+			violations.unless(!this.excluded.contains(new Work(this.handler, message.number, this.route)),
+					"A dead letter is replayed: ", message);
+			violations.unless(
+					this.erased.stream()
+						.noneMatch((erasure) -> message.number < erasure.sent && erasure.filter.matches(message.topic)),
+					"An erased message is replayed: ", message);
+			int newest = this.newest.merge(message.topic, message.number, Math::max);
+			violations.unless(newest == message.number || this.deployment != Replays.this.deployment.number,
+					"Replayed after message ", newest, ": ", message);
+		}
+
+	}
+
+}
