@@ -294,6 +294,9 @@ final class InboxRun implements HandlerCalls.Host {
 
 	private void changed(InboxEvent change, DeployedHandler handler) {
 		this.violations.trace(change, " of ", handler);
+		if (change == InboxEvent.MERGE) {
+			this.replays.routesMerged();
+		}
 		noteIf(this.messages.stream()
 			.anyMatch((message) -> message.owedTo.contains(handler) && !message.servedDirectly.contains(handler)),
 				change);

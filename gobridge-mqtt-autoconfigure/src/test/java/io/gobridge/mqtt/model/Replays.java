@@ -2,6 +2,7 @@ package io.gobridge.mqtt.model;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -51,6 +52,8 @@ final class Replays {
 
 	private int requests;
 
+	private boolean asked;
+
 	Replays(HandlerCalls.Host run, Deployment deployment, Violations violations, List<InboxMessage> messages,
 			BooleanSupplier damaged) {
 		this.run = run;
@@ -80,11 +83,16 @@ final class Replays {
 		Set<Work> excluded = Set.copyOf(this.surelyGivenUp);
 		List<Erasure> erased = this.erasures.stream().filter(Erasure::isComplete).toList();
 		this.violations.trace("replay for ", handler);
+		this.asked = true;
+		// The handler may inherit a replay, and then gets each message once for both.
+		boolean inherits = control().orders().stream().anyMatch((order) -> order.outcome() == null && !order.route().equals(handler.id)
+				&& !Collections.disjoint(this.deployment.lineageOf(order.route()), handler.lineage));
 		control().replay(control().plan(BacklogSelection.of(handler.id, null, null).since(Instant.EPOCH)))
 			.thenAccept((order) -> {
 				if (!this.run.isKilled()) {
 					this.violations.trace("replay of ", order.total(), " for ", handler);
 					this.replays.put(order.startedAt().toEpochMilli(), new Replay(handler, order, excluded, erased));
+					this.requests += inherits ? 1 : 0;
 				}
 			});
 	}
@@ -122,7 +130,8 @@ final class Replays {
 	void givenUp(Set<DeployedHandler> lineage, String route, InboxMessage message, long number) {
 		lineage.forEach((handler) -> this.givenUp.add(new Work(handler, message.number)));
 		this.deployment.handlers.stream()
-			.filter((handler) -> handler.id.equals(route))
+			// After a crash, the handler may have had a message again, and succeeded.
+			.filter((handler) -> handler.id.equals(route) && this.run.mayWait(message))
 			.forEach((handler) -> this.surelyGivenUp.add(new Work(handler, message.number, route)));
 		if (this.replays.containsKey(number)) {
 			this.replays.get(number).done.add(message.number);
@@ -143,6 +152,16 @@ final class Replays {
 		removalRequested();
 		if (order.selection().topicFilter() != null) {
 			this.erasures.add(new Erasure(order, order.selection().topicFilter(), sent));
+		}
+	}
+
+	/**
+	 * A merged route gets a message once if a replay and another backlog both have it. It
+	 * then comes from that backlog, although a part of the route has handled it.
+	 */
+	void routesMerged() {
+		if (this.asked) {
+			this.messages.forEach((message) -> message.resends++);
 		}
 	}
 
@@ -188,7 +207,7 @@ final class Replays {
 		}
 		for (InboxMessage message : this.messages) {
 			Work work = new Work(handler, message.number);
-			boolean mayBeGone = message.expires() || message.skips > 0 || this.givenUp.contains(work)
+			boolean mayBeGone = message.expires() || message.skips > 0 || handler.lineage.stream().anyMatch((part) -> this.givenUp.contains(new Work(part, message.number)))
 					|| this.damaged.getAsBoolean() || oldestKept == null
 					|| !message.firstArrival.isAfter(oldestKept.plusMillis(1))
 					|| this.erasures.stream().anyMatch((erasure) -> erasure.filter.matches(message.topic));

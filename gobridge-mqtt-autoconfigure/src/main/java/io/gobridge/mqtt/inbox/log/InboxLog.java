@@ -184,7 +184,7 @@ public final class InboxLog<O extends RecordOwner> {
 		this.space.appended(segment.length - at);
 		this.dirty = true;
 		for (InboxRecord<O> record : records) {
-			segment.add(record);
+			segment.add(record, this.owners.keptFrom());
 			for (O owner : record.owners()) {
 				if (owner.backlog == 0) {
 					owner.oldest = record.receivedAt();

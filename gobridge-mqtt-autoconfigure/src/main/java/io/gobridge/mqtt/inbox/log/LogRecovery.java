@@ -135,7 +135,7 @@ public final class LogRecovery<O extends RecordOwner> {
 		try {
 			cutTornTail(segment, synced);
 			boolean intact = segment.scan((number, key) -> this.log.owners.recover(number, key, this.checkpointEnd),
-					(record) -> segment.add(record.withOwners(record.unfinishedOwners())));
+					(record) -> segment.add(record.withOwners(record.unfinishedOwners()), this.log.owners.keptFrom()));
 			if (!intact || segment.length < synced) {
 				// Report the damage here, and not during the repair. The next checkpoint
 				// comes before the repair, and stores counts without the unreadable

@@ -104,12 +104,12 @@ public final class Segment<O extends RecordOwner> {
 		return this.last;
 	}
 
-	/** The earliest arrival of a record. Known only while finished records are kept. */
+	/** The earliest arrival of a kept record. */
 	public long earliest() {
 		return this.earliest;
 	}
 
-	/** The latest arrival of a record. Known only while finished records are kept. */
+	/** The latest arrival of a kept record. */
 	public long latest() {
 		return this.latest;
 	}
@@ -173,12 +173,14 @@ public final class Segment<O extends RecordOwner> {
 	}
 
 	/** Counts a record as unfinished for each of its owners. */
-	void add(InboxRecord<O> record) {
+	void add(InboxRecord<O> record, long keptFrom) {
 		this.last = record.sequence();
 		this.recordBytes += record.size();
 		this.hasLeftovers |= record.owners().isEmpty();
-		this.earliest = Math.min(this.earliest, record.receivedAt());
-		this.latest = Math.max(this.latest, record.receivedAt());
+		if (record.sequence() >= keptFrom) {
+			this.earliest = Math.min(this.earliest, record.receivedAt());
+			this.latest = Math.max(this.latest, record.receivedAt());
+		}
 		for (O owner : record.owners()) {
 			Share share = this.shares.computeIfAbsent(owner, (absent) -> new Share());
 			if (share.count++ == 0) {

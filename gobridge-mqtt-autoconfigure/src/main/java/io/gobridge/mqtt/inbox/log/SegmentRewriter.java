@@ -193,7 +193,7 @@ public final class SegmentRewriter<O extends RecordOwner> {
 		if (!this.records.isEmpty()) {
 			target.length = file.write(target.length, this.records.get(0).sequence(), InboxRecord.encode(this.records),
 					this.values);
-			this.records.forEach(target::add);
+			this.records.forEach((record) -> target.add(record, this.log.owners.keptFrom()));
 			this.records.clear();
 			this.values.clear();
 			this.buffered = 0;

@@ -40,8 +40,8 @@ public final class KeptMessages {
 
 	private volatile long from = OwnerTable.KEEPS_NONE;
 
-	/** Finished records that arrived before this time have expired. */
-	volatile long expiredBefore = Long.MIN_VALUE;
+	/** A rewrite drops the finished records that arrived before this time. */
+	long expiredBefore = Long.MIN_VALUE;
 
 	KeptMessages(LongFunction<@Nullable InboxQueue> queues, BacklogOrderBook orders) {
 		this.queues = queues;
@@ -154,14 +154,13 @@ public final class KeptMessages {
 		Map<Note, SequenceTable> tables = new HashMap<>();
 		this.notes.forEach((sequence, own) -> own
 			.forEach((note) -> tables.computeIfAbsent(note, (absent) -> new SequenceTable(0)).put(sequence)));
-		checkpoint.writeLong(this.from).writeLong(this.expiredBefore).writeInt(tables.size());
+		checkpoint.writeLong(this.from).writeInt(tables.size());
 		tables.forEach((note,
 				table) -> checkpoint.writeByte(note.fate.ordinal()).writeText(note.route).writeBytes(table.pack()));
 	}
 
 	void read(FieldReader checkpoint) {
 		this.from = checkpoint.readLong();
-		this.expiredBefore = checkpoint.readLong();
 		for (int count = checkpoint.readInt(); count > 0; count--) {
 			Fate fate = Fate.ALL.get(checkpoint.readByte());
 			String route = checkpoint.readText();

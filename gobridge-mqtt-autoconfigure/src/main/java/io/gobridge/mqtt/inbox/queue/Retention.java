@@ -84,7 +84,7 @@ public final class Retention {
 	 * Messages that arrived before this time, in milliseconds of the epoch, have expired.
 	 */
 	long cutoff() {
-		return (this.period > 0) ? Math.max(this.kept.expiredBefore, this.clock.get().toEpochMilli() - this.period)
+		return (this.period > 0) ? this.clock.get().toEpochMilli() - this.period
 				: Long.MAX_VALUE;
 	}
 
@@ -101,6 +101,8 @@ public final class Retention {
 	 */
 	public boolean advance() throws IOException {
 		long cutoff = cutoff();
+		// The clock may have been set back.
+		this.kept.expiredBefore = Math.min(this.kept.expiredBefore, cutoff);
 		Segment<InboxQueue> first = dropExpired(cutoff);
 		this.oldest = (first != null && this.period > 0) ? Instant.ofEpochMilli(Math.max(first.earliest(), cutoff))
 				: null;

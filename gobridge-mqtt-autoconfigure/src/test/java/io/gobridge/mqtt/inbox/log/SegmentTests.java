@@ -62,7 +62,7 @@ class SegmentTests {
 				Map.of(1L, this.fixture.owner(1), 2L, this.fixture.owner(2)));
 
 		assertThat(read).usingRecursiveComparison()
-			.ignoringFields("file", "advancing", "earliest", "latest")
+			.ignoringFields("file", "advancing")
 			.isEqualTo(segment);
 	}
 
