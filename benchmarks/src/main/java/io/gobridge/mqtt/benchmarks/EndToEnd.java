@@ -73,6 +73,9 @@ final class EndToEnd {
 				new BacklogRun(testbed, Setup.INBOX).run();
 				new BacklogRun(testbed, Setup.PRESET).run();
 			}
+			if (options.parts().contains(Part.RETENTION)) {
+				new RetentionComparison(testbed).run();
+			}
 			testbed.note("Done");
 		}
 		if (!options.keep()) {

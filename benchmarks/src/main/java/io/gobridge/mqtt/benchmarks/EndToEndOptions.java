@@ -37,6 +37,7 @@ import org.springframework.util.StringUtils;
  * @param backlog how long the backlog grows
  * @param backlogIngest the route that gets the backlog
  * @param takeoverBacklog how many messages wait when a replica takes over
+ * @param kept how many handled messages an inbox keeps
  * @param growth how long the size of a replica's tables is watched
  * @param requests how often each request through a standby is timed
  * @param routes the numbers of provided routes to measure
@@ -49,7 +50,7 @@ import org.springframework.util.StringUtils;
  */
 record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders, double scale, int kills,
 		int deployments, Duration patience, List<Integer> peerWindows, Duration delay, Duration intakeDelay,
-		int storedKeys, Duration backlog, Ingest backlogIngest, int takeoverBacklog, Duration growth, int requests,
+		int storedKeys, Duration backlog, Ingest backlogIngest, int takeoverBacklog, int kept, Duration growth, int requests,
 		List<Integer> routes, List<Integer> sessions, int devices, int busyRoutes, List<String> applicationArguments,
 		boolean keep, String baseline) {
 
@@ -69,7 +70,7 @@ record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders,
 				reader.millis("delay", 1), reader.millis("intake.delay", 20), reader.number("stored-keys", 10_000_000),
 				reader.seconds("backlog.seconds", 600),
 				Ingest.valueOf(reader.text("backlog.route", "batch").toUpperCase(Locale.ROOT)),
-				reader.number("takeover.messages", 500_000), reader.seconds("growth.seconds", 1800),
+				reader.number("takeover.messages", 500_000), reader.number("kept", 1_000_000), reader.seconds("growth.seconds", 1800),
 				reader.number("requests", 20), Options.Reader.numbers(reader.text("routes", "1000,3000,10000")),
 				Options.Reader.numbers(reader.text("sessions", "20,200")), reader.number("devices", 5000),
 				reader.number("busy-session.routes", 1000),
@@ -118,7 +119,7 @@ record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders,
 		CONSOLES("replicas"), GAP("gaps"), SHARED_GAP("gaps"), FLEET_CONSTRAINT("fleet"), FLEET_EXCEPTION("fleet"),
 		ROW("rates"), BATCH("rates"), INTAKE("rates"), DISTANT_ROW("distant"), DISTANT_BATCH("distant"),
 		DISTANT_INTAKE("distant"), KEYS("keys"), ROUTES("routes"), SESSIONS("sessions"), BUSY_ROUTES("busy"),
-		BUSY_SESSION("busy"), BACKLOG("backlog");
+		BUSY_SESSION("busy"), BACKLOG("backlog"), RETENTION("retention");
 
 		private final String group;
 

@@ -27,16 +27,24 @@ record Endpoints(long port) {
 	 */
 	String send(String request) throws IOException, InterruptedException {
 		String[] line = request.split(" ");
-		HttpResponse<String> response = HTTP
-			.send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + this.port + line[1]))
-				.method(line[0], BodyPublishers.noBody())
-				.header("Content-Type", "application/json")
-				.timeout(Track.TIMEOUT)
-				.build(), BodyHandlers.ofString());
+		HttpResponse<String> response = send(line[0], line[1], BodyPublishers.noBody());
 		if (response.statusCode() != 200) {
 			throw new IOException(request + " was answered " + response.statusCode() + ": " + response.body());
 		}
 		return response.body();
+	}
+
+	/** Posts JSON, and returns the response body whatever the status. */
+	String post(String path, String json) throws IOException, InterruptedException {
+		return send("POST", path, BodyPublishers.ofString(json)).body();
+	}
+
+	private HttpResponse<String> send(String method, String path, HttpRequest.BodyPublisher body) throws IOException, InterruptedException {
+		return HTTP.send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + this.port + path))
+				.method(method, body)
+				.header("Content-Type", "application/json")
+				.timeout(Track.TIMEOUT)
+				.build(), BodyHandlers.ofString());
 	}
 
 }

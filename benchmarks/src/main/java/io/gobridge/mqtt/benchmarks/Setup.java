@@ -76,6 +76,12 @@ record Setup(String name, String client, List<String> properties, boolean raised
 
 	static final Setup REPLICATED_TX = REPLICATED.variant("tx", TRANSACTION_SIZE);
 
+	private static final String RETENTION = "gobridge.mqtt.inbox.retention=24h";
+
+	static final Setup PRESET_KEEPING = PRESET.variant("keeping", RETENTION);
+
+	static final Setup REPLICATED_KEEPING = REPLICATED.variant("keeping", RETENTION);
+
 	static final Setup SPRING_INTEGRATION_X8 = SPRING_INTEGRATION.onEightThreads();
 
 	static final Setup HIVEMQ_X8 = HIVEMQ.onEightThreads();
@@ -108,7 +114,7 @@ record Setup(String name, String client, List<String> properties, boolean raised
 			GOBRIDGE_WIDE, INBOX, PRESET, DEDUP, INBOX_DEDUP, PRESET_DEDUP, PRESET_TX, PRESET_TX_DEDUP,
 			PRESET_TRANSACTIONAL, RECORDING, RECORDING_TX, PROVIDED, PROVIDED_TX, REPLICATED, REPLICATED_TX,
 			SPRING_INTEGRATION_X8, HIVEMQ_X8, PRESET_X8, REPLICATED_X8, PRESET_TX_X8, REPLICATED_TX_X8, ACTUATOR,
-			ACTUATOR_TX, DIGESTS, SORTED);
+			ACTUATOR_TX, DIGESTS, SORTED, PRESET_KEEPING, REPLICATED_KEEPING);
 
 	private static Setup of(String client) {
 		return new Setup(client, client, List.of(), false);
@@ -202,6 +208,10 @@ record Setup(String name, String client, List<String> properties, boolean raised
 
 	Setup withRaisedQueue() {
 		return new Setup(this.name, this.client, this.properties, true);
+	}
+
+	boolean keeps() {
+		return this.properties.contains(RETENTION);
 	}
 
 	boolean isReplicated() {

@@ -83,6 +83,12 @@ class EndToEndTests {
 	}
 
 	@Test
+	void aReplayIsComparedWithABacklog() throws Exception {
+		assertThat(run("parts=retention", "runs=1", "seconds=0", "warmup=0", "kept=1000", "kills=1", "contenders=gobridge-preset-keeping"))
+			.contains("| Replay against a backlog, % | `gobridge-preset-keeping` |", "| Takeover after a kill, s |");
+	}
+
+	@Test
 	void anUnknownPartIsRefusedWithTheKnownOnes() {
 		assertThatIllegalArgumentException().isThrownBy(() -> options("parts=storm"))
 			.withMessageContainingAll("storm", "bench.parts", "outage");

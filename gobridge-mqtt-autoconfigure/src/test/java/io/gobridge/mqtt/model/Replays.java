@@ -50,6 +50,9 @@ final class Replays {
 	/** Counts the events after which work may be repeated. */
 	private int crashes;
 
+	/** The first message that was published after the last of those events. */
+	private int sentSinceCrash;
+
 	private int requests;
 
 	private boolean asked;
@@ -131,7 +134,7 @@ final class Replays {
 		lineage.forEach((handler) -> this.givenUp.add(new Work(handler, message.number)));
 		this.deployment.handlers.stream()
 			// After a crash, the handler may have had a message again, and succeeded.
-			.filter((handler) -> handler.id.equals(route) && this.run.mayWait(message))
+			.filter((handler) -> handler.id.equals(route) && message.number >= this.sentSinceCrash)
 			.forEach((handler) -> this.surelyGivenUp.add(new Work(handler, message.number, route)));
 		if (this.replays.containsKey(number)) {
 			this.replays.get(number).done.add(message.number);
@@ -167,6 +170,7 @@ final class Replays {
 
 	void mayRepeat() {
 		this.crashes++;
+		this.sentSinceCrash = this.messages.size();
 		this.surelyGivenUp.clear();
 	}
 
@@ -174,6 +178,8 @@ final class Replays {
 	void wentBack() {
 		mayRepeat();
 		this.requests++;
+		// The stop of a replay may be lost, and the replay then continues.
+		this.replays.values().forEach((replay) -> replay.newest.clear());
 		this.erasures.replaceAll((erasure) -> new Erasure(erasure.order, erasure.filter, 0));
 	}
 
@@ -213,7 +219,7 @@ final class Replays {
 					|| this.erasures.stream().anyMatch((erasure) -> erasure.filter.matches(message.topic));
 			if (this.handled.contains(work) && handler.subscribes(message.topic) && !mayBeGone) {
 				this.run.note(InboxEvent.KEPT_CHECKED);
-				this.violations.unless(last.done.contains(message.number), "Not replayed for ", handler, ": ", message);
+				this.violations.unless(last.done.contains(message.number), "Not replayed for ", handler, ": ", message, " of ", message.firstArrival, ", kept since ", oldestKept);
 			}
 		}
 	}

@@ -1,0 +1,138 @@
+package io.gobridge.mqtt.benchmarks;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+
+import io.gobridge.mqtt.benchmarks.RateRounds.Target;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Compares an application that keeps many handled messages with one that keeps none, and
+ * a replay with a backlog of the same size.
+ */
+final class RetentionComparison {
+
+	private static final Fleet FLEET = Fleet.healthy(Ingest.BATCH, 1);
+
+	private static final String ROUTE = "/actuator/mqtt/default/routes/batch/";
+
+	/** A replay has this fraction of the kept messages. */
+	private static final int REPLAYED_PART = 5;
+
+	private final Testbed testbed;
+
+	private final RateRounds rounds;
+
+	private final Map<String, List<Double>> figures = new LinkedHashMap<>();
+
+	RetentionComparison(Testbed testbed) {
+		this.testbed = testbed;
+		this.rounds = new RateRounds(testbed);
+	}
+
+	void run() throws Exception {
+		List<Target> targets = new ArrayList<>();
+		for (List<Setup> pair : List.of(List.of(Setup.PRESET, Setup.PRESET_KEEPING),
+				List.of(Setup.REPLICATED, Setup.REPLICATED_KEEPING))) {
+			String title = "Batches with " + pair.get(1).name();
+			targets.add(new Target(title, pair.get(1).name(), pair.get(0).name(), 97));
+			this.rounds.deploy(pair.stream().map(Setup::withEndpoints).toList(), (all) -> compare(title, all));
+		}
+		this.rounds.printTargets(targets);
+		List<String> rows = new ArrayList<>();
+		this.figures.forEach((name, values) -> {
+			Spread spread = Spread.of(values.stream().mapToDouble(Double::doubleValue).toArray());
+			rows.add(String.format(Locale.ROOT, "| %s | %,.2f | %,.2f–%,.2f |", name, spread.median(), spread.min(), spread.max()));
+		});
+		this.testbed.printTable("Retention", "Measure | Client | Median | Range", rows);
+	}
+
+	private void compare(String title, List<Deployment> all) throws Exception {
+		int kept = this.testbed.options().kept();
+		for (Deployment deployment : all) {
+			this.testbed.note("Sending %,d messages to %s", kept, deployment.setup().name());
+			long before = deployment.stored();
+			deployment.publisher().flood(FLEET, kept, RateTrack.AHEAD, () -> deployment.stored() - before);
+			deployment.table().verifyAndClear(kept);
+		}
+		this.rounds.compare(title, "Rows", all.stream().<Track>map((deployment) -> new StoringTrack(deployment, Ingest.BATCH)).toList());
+		for (Deployment deployment : all) {
+			for (int round = 0; deployment.setup().keeps() && round < this.testbed.options().common().runs(); round++) {
+				compareReplay(deployment, Math.max(1, kept / REPLAYED_PART / Ingest.BATCH_SIZE) * Ingest.BATCH_SIZE);
+			}
+		}
+		for (int round = 0; round < this.testbed.options().kills(); round++) {
+			for (Deployment deployment : all) {
+				restart(deployment);
+			}
+		}
+	}
+
+	private void compareReplay(Deployment deployment, int messages) throws Exception {
+		Endpoints endpoints = new Endpoints(deployment.application().ask("port"));
+		Instant from = Instant.now();
+		endpoints.post(ROUTE + "pause", "{}");
+		Traffic.start(List.of(deployment), FLEET, 20_000, 1, messages).await();
+		deployment.awaitAlarms();
+		long start = System.nanoTime();
+		long rows = deployment.stored() + messages;
+		endpoints.post(ROUTE + "resume", "{}");
+		double backlog = secondsUntil(deployment, rows, start);
+		deployment.table().verifyAndClear(messages);
+
+		start = System.nanoTime();
+		JsonNode counted = JsonMapper.shared().readTree(endpoints.post(ROUTE + "replay", "{\"from\": \"" + from + "\"}"));
+		add("Count of the replay, s", deployment, secondsSince(start));
+		start = System.nanoTime();
+		endpoints.post(ROUTE + "replay", "{\"from\": \"" + from + "\", \"confirm\": " + counted.required("confirm") + "}");
+		double replay = secondsUntil(deployment, rows + messages, start);
+		deployment.table().verifyAndClear(messages);
+		add("Replay, rows a second", deployment, messages / replay);
+		add("Replay against a backlog, %", deployment, 100 * backlog / replay);
+
+		start = System.nanoTime();
+		JsonNode whole = JsonMapper.shared().readTree(endpoints.post(ROUTE + "replay", "{\"from\": \"" + Instant.EPOCH + "\"}"));
+		add("Count of all kept messages, s", deployment, secondsSince(start));
+		add("Kept messages", deployment, whole.required("count").asDouble());
+	}
+
+	private static double secondsUntil(Deployment deployment, long rows, long start) throws TimeoutException {
+		while (deployment.application().isAliveAnd(deployment.stored() < rows)) {
+			if (System.nanoTime() - start > Track.TIMEOUT.toNanos()) {
+				throw new TimeoutException((rows - deployment.stored()) + " rows are missing");
+			}
+			LockSupport.parkNanos(Duration.ofMillis(2).toNanos());
+		}
+		return secondsSince(start);
+	}
+
+	private void restart(Deployment deployment) throws Exception {
+		deployment.stopThenStart();
+		ApplicationProcess application = deployment.application();
+		add("Start, s", deployment, (application.startedAt() - application.startingAt()) / 1e9);
+		deployment.awaitRows(Ingest.BATCH, Track.TIMEOUT);
+		add("Heap, MiB", deployment, application.ask("heap") / 1024.0 / 1024);
+		deployment.startSuccessor().kill();
+		long alarm = deployment.alarm();
+		Await.until("the takeover", () -> deployment.application().isAliveAnd(deployment.handledAt(alarm) != null));
+		add("Takeover after a kill, s", deployment, (Objects.requireNonNull(deployment.handledAt(alarm)) - alarm) / 1e9);
+	}
+
+	private static double secondsSince(long start) {
+		return (System.nanoTime() - start) / 1e9;
+	}
+
+	private void add(String measure, Deployment deployment, double value) {
+		this.figures.computeIfAbsent(measure + " | `" + deployment.setup().name() + "`", (absent) -> new ArrayList<>()).add(value);
+	}
+
+}
