@@ -50,9 +50,9 @@ import org.springframework.util.StringUtils;
  */
 record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders, double scale, int kills,
 		int deployments, Duration patience, List<Integer> peerWindows, Duration delay, Duration intakeDelay,
-		int storedKeys, Duration backlog, Ingest backlogIngest, int takeoverBacklog, int kept, Duration growth, int requests,
-		List<Integer> routes, List<Integer> sessions, int devices, int busyRoutes, List<String> applicationArguments,
-		boolean keep, String baseline) {
+		int storedKeys, Duration backlog, Ingest backlogIngest, int takeoverBacklog, int kept, Duration growth,
+		int requests, List<Integer> routes, List<Integer> sessions, int devices, int busyRoutes,
+		List<String> applicationArguments, boolean keep, String baseline) {
 
 	static EndToEndOptions from(Properties properties) {
 		Options common = Options.from(properties);
@@ -70,8 +70,9 @@ record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders,
 				reader.millis("delay", 1), reader.millis("intake.delay", 20), reader.number("stored-keys", 10_000_000),
 				reader.seconds("backlog.seconds", 600),
 				Ingest.valueOf(reader.text("backlog.route", "batch").toUpperCase(Locale.ROOT)),
-				reader.number("takeover.messages", 500_000), reader.number("kept", 1_000_000), reader.seconds("growth.seconds", 1800),
-				reader.number("requests", 20), Options.Reader.numbers(reader.text("routes", "1000,3000,10000")),
+				reader.number("takeover.messages", 500_000), reader.number("kept", 1_000_000),
+				reader.seconds("growth.seconds", 1800), reader.number("requests", 20),
+				Options.Reader.numbers(reader.text("routes", "1000,3000,10000")),
 				Options.Reader.numbers(reader.text("sessions", "20,200")), reader.number("devices", 5000),
 				reader.number("busy-session.routes", 1000),
 				List.of(StringUtils.tokenizeToStringArray(reader.text("app.args", ""), " ")),

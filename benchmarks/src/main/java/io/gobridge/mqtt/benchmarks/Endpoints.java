@@ -39,12 +39,13 @@ record Endpoints(long port) {
 		return send("POST", path, BodyPublishers.ofString(json)).body();
 	}
 
-	private HttpResponse<String> send(String method, String path, HttpRequest.BodyPublisher body) throws IOException, InterruptedException {
+	private HttpResponse<String> send(String method, String path, HttpRequest.BodyPublisher body)
+			throws IOException, InterruptedException {
 		return HTTP.send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + this.port + path))
-				.method(method, body)
-				.header("Content-Type", "application/json")
-				.timeout(Track.TIMEOUT)
-				.build(), BodyHandlers.ofString());
+			.method(method, body)
+			.header("Content-Type", "application/json")
+			.timeout(Track.TIMEOUT)
+			.build(), BodyHandlers.ofString());
 	}
 
 }

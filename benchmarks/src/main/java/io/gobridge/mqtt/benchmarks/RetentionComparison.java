@@ -51,7 +51,8 @@ final class RetentionComparison {
 		List<String> rows = new ArrayList<>();
 		this.figures.forEach((name, values) -> {
 			Spread spread = Spread.of(values.stream().mapToDouble(Double::doubleValue).toArray());
-			rows.add(String.format(Locale.ROOT, "| %s | %,.2f | %,.2f–%,.2f |", name, spread.median(), spread.min(), spread.max()));
+			rows.add(String.format(Locale.ROOT, "| %s | %,.2f | %,.2f–%,.2f |", name, spread.median(), spread.min(),
+					spread.max()));
 		});
 		this.testbed.printTable("Retention", "Measure | Client | Median | Range", rows);
 	}
@@ -64,7 +65,8 @@ final class RetentionComparison {
 			deployment.publisher().flood(FLEET, kept, RateTrack.AHEAD, () -> deployment.stored() - before);
 			deployment.table().verifyAndClear(kept);
 		}
-		this.rounds.compare(title, "Rows", all.stream().<Track>map((deployment) -> new StoringTrack(deployment, Ingest.BATCH)).toList());
+		this.rounds.compare(title, "Rows",
+				all.stream().<Track>map((deployment) -> new StoringTrack(deployment, Ingest.BATCH)).toList());
 		for (Deployment deployment : all) {
 			for (int round = 0; deployment.setup().keeps() && round < this.testbed.options().common().runs(); round++) {
 				compareReplay(deployment, Math.max(1, kept / REPLAYED_PART / Ingest.BATCH_SIZE) * Ingest.BATCH_SIZE);
@@ -90,17 +92,20 @@ final class RetentionComparison {
 		deployment.table().verifyAndClear(messages);
 
 		start = System.nanoTime();
-		JsonNode counted = JsonMapper.shared().readTree(endpoints.post(ROUTE + "replay", "{\"from\": \"" + from + "\"}"));
+		JsonNode counted = JsonMapper.shared()
+			.readTree(endpoints.post(ROUTE + "replay", "{\"from\": \"" + from + "\"}"));
 		add("Count of the replay, s", deployment, secondsSince(start));
 		start = System.nanoTime();
-		endpoints.post(ROUTE + "replay", "{\"from\": \"" + from + "\", \"confirm\": " + counted.required("confirm") + "}");
+		endpoints.post(ROUTE + "replay",
+				"{\"from\": \"" + from + "\", \"confirm\": " + counted.required("confirm") + "}");
 		double replay = secondsUntil(deployment, rows + messages, start);
 		deployment.table().verifyAndClear(messages);
 		add("Replay, rows a second", deployment, messages / replay);
 		add("Replay against a backlog, %", deployment, 100 * backlog / replay);
 
 		start = System.nanoTime();
-		JsonNode whole = JsonMapper.shared().readTree(endpoints.post(ROUTE + "replay", "{\"from\": \"" + Instant.EPOCH + "\"}"));
+		JsonNode whole = JsonMapper.shared()
+			.readTree(endpoints.post(ROUTE + "replay", "{\"from\": \"" + Instant.EPOCH + "\"}"));
 		add("Count of all kept messages, s", deployment, secondsSince(start));
 		add("Kept messages", deployment, whole.required("count").asDouble());
 	}
@@ -124,7 +129,8 @@ final class RetentionComparison {
 		deployment.startSuccessor().kill();
 		long alarm = deployment.alarm();
 		Await.until("the takeover", () -> deployment.application().isAliveAnd(deployment.handledAt(alarm) != null));
-		add("Takeover after a kill, s", deployment, (Objects.requireNonNull(deployment.handledAt(alarm)) - alarm) / 1e9);
+		add("Takeover after a kill, s", deployment,
+				(Objects.requireNonNull(deployment.handledAt(alarm)) - alarm) / 1e9);
 	}
 
 	private static double secondsSince(long start) {
@@ -132,7 +138,8 @@ final class RetentionComparison {
 	}
 
 	private void add(String measure, Deployment deployment, double value) {
-		this.figures.computeIfAbsent(measure + " | `" + deployment.setup().name() + "`", (absent) -> new ArrayList<>()).add(value);
+		this.figures.computeIfAbsent(measure + " | `" + deployment.setup().name() + "`", (absent) -> new ArrayList<>())
+			.add(value);
 	}
 
 }

@@ -84,7 +84,8 @@ class EndToEndTests {
 
 	@Test
 	void aReplayIsComparedWithABacklog() throws Exception {
-		assertThat(run("parts=retention", "runs=1", "seconds=0", "warmup=0", "kept=1000", "kills=1", "contenders=gobridge-preset-keeping"))
+		assertThat(run("parts=retention", "runs=1", "seconds=0", "warmup=0", "kept=1000", "kills=1",
+				"contenders=gobridge-preset-keeping"))
 			.contains("| Replay against a backlog, % | `gobridge-preset-keeping` |", "| Takeover after a kill, s |");
 	}
 

@@ -823,10 +823,6 @@ public final class Inbox {
 		}
 		this.replays.follow();
 		attempt(MAINTAINED, this::checkpoint);
-		if (this.log.hasObsoleteFiles()) {
-			// Kept messages have made room, which only a checkpoint gives to the volume.
-			attempt(MAINTAINED, this::checkpoint);
-		}
 		this.sparse = SegmentRewriter.chooseSparse(this.log);
 		// Clear the reported failures of work that is no longer needed, and so will not
 		// be retried.

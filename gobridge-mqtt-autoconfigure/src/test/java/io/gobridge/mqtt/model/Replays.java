@@ -88,8 +88,10 @@ final class Replays {
 		this.violations.trace("replay for ", handler);
 		this.asked = true;
 		// The handler may inherit a replay, and then gets each message once for both.
-		boolean inherits = control().orders().stream().anyMatch((order) -> order.outcome() == null && !order.route().equals(handler.id)
-				&& !Collections.disjoint(this.deployment.lineageOf(order.route()), handler.lineage));
+		boolean inherits = control().orders()
+			.stream()
+			.anyMatch((order) -> order.outcome() == null && !order.route().equals(handler.id)
+					&& !Collections.disjoint(this.deployment.lineageOf(order.route()), handler.lineage));
 		control().replay(control().plan(BacklogSelection.of(handler.id, null, null).since(Instant.EPOCH)))
 			.thenAccept((order) -> {
 				if (!this.run.isKilled()) {
@@ -213,13 +215,16 @@ final class Replays {
 		}
 		for (InboxMessage message : this.messages) {
 			Work work = new Work(handler, message.number);
-			boolean mayBeGone = message.expires() || message.skips > 0 || handler.lineage.stream().anyMatch((part) -> this.givenUp.contains(new Work(part, message.number)))
+			boolean mayBeGone = message.expires() || message.skips > 0
+					|| handler.lineage.stream()
+						.anyMatch((part) -> this.givenUp.contains(new Work(part, message.number)))
 					|| this.damaged.getAsBoolean() || oldestKept == null
 					|| !message.firstArrival.isAfter(oldestKept.plusMillis(1))
 					|| this.erasures.stream().anyMatch((erasure) -> erasure.filter.matches(message.topic));
 			if (this.handled.contains(work) && handler.subscribes(message.topic) && !mayBeGone) {
 				this.run.note(InboxEvent.KEPT_CHECKED);
-				this.violations.unless(last.done.contains(message.number), "Not replayed for ", handler, ": ", message, " of ", message.firstArrival, ", kept since ", oldestKept);
+				this.violations.unless(last.done.contains(message.number), "Not replayed for ", handler, ": ", message,
+						" of ", message.firstArrival, ", kept since ", oldestKept);
 			}
 		}
 	}

@@ -439,10 +439,6 @@ public final class InboxLog<O extends RecordOwner> {
 		this.dirty = true;
 	}
 
-	public boolean hasObsoleteFiles() {
-		return !this.obsolete.isEmpty();
-	}
-
 	/** Whether a later checkpoint may find the active segment worth deleting. */
 	public boolean hasLargeActiveSegment() {
 		return this.active != null && this.active.length >= WORTH_DELETING;

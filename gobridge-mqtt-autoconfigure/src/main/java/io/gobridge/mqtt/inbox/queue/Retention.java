@@ -84,8 +84,7 @@ public final class Retention {
 	 * Messages that arrived before this time, in milliseconds of the epoch, have expired.
 	 */
 	long cutoff() {
-		return (this.period > 0) ? this.clock.get().toEpochMilli() - this.period
-				: Long.MAX_VALUE;
+		return (this.period > 0) ? this.clock.get().toEpochMilli() - this.period : Long.MAX_VALUE;
 	}
 
 	/** Works out the room for kept messages, after the volume was measured. */
@@ -188,6 +187,10 @@ public final class Retention {
 			}
 		}
 		this.rewritten.run();
+		// Store the new range before a rewrite. After a crash, it would otherwise seem
+		// longer than it is. This also deletes the removed files.
+		this.log.checkpoint(false);
+		this.log.space().measure(this.log.bytes());
 		for (Segment<InboxQueue> segment : needed) {
 			// A rewrite has to keep what a reader has read ahead.
 			for (InboxQueue queue : this.queues.all()) {

@@ -61,9 +61,7 @@ class SegmentTests {
 		Segment<Owner> read = Segment.read(new FieldReader(fields.toByteArray()), this.fixture.log.directory,
 				Map.of(1L, this.fixture.owner(1), 2L, this.fixture.owner(2)));
 
-		assertThat(read).usingRecursiveComparison()
-			.ignoringFields("file", "advancing")
-			.isEqualTo(segment);
+		assertThat(read).usingRecursiveComparison().ignoringFields("file", "advancing").isEqualTo(segment);
 	}
 
 	@Test

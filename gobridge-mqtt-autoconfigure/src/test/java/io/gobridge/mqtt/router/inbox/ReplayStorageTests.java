@@ -17,13 +17,16 @@ import io.gobridge.mqtt.inbox.queue.BacklogOrder;
 import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.store.PowerLossDisk;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.util.FileSystemUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests what is stored about kept messages: after a power loss, an import or an upgrade. */
+/**
+ * Tests what is stored about kept messages: after a power loss, an import or an upgrade.
+ */
 class ReplayStorageTests extends ReplayFixture {
 
 	private static final Path FIXTURE = Path.of("src/test/resources/released-data/inbox-kept-1");
@@ -70,16 +73,46 @@ class ReplayStorageTests extends ReplayFixture {
 		this.watching = false;
 		assertThat(this.remains).hasSizeGreaterThan(1);
 		for (Map<String, byte[]> files : this.remains) {
-			stop();
-			this.inbox = Files.createTempDirectory(this.directory, "start");
-			for (Map.Entry<String, byte[]> file : files.entrySet()) {
-				Files.write(this.inbox.resolve(file.getKey()), file.getValue());
-			}
-			this.handled.clear();
+			restore(files);
 			deploy(running("route", "a/#"), running("other", "a/#"));
 			assertThat(this.handled).isEqualTo(numbers("route", 0, 150, 2));
 			assertThat(replayed("other")).isEqualTo(numbers("other", 0, 150, 2));
 		}
+	}
+
+	@Test
+	@Tag("slow")
+	void powerLossWhileRoomIsMadeLeavesNoGap() throws IOException {
+		deploy(running("route", "a/#"), paused("slow", "b"));
+		// The first segment is mostly backlog, so that a rewrite begins with the second.
+		publishNumbers(0, 10);
+		for (int i = 0; i < 50; i++) {
+			publish("b", PADDING);
+		}
+		for (int from = 10; from < 650; from += 20) {
+			this.watching = from > 550;
+			publishNumbers(from, from + 20);
+			publish("b", "b");
+			settle();
+		}
+		this.watching = false;
+		for (Map<String, byte[]> files : this.remains) {
+			restore(files);
+			deploy(running("route", "a/#"), paused("slow", "b"));
+			List<String> kept = replayed("route");
+			int last = Integer.parseInt(kept.getLast().split(":")[1]);
+			assertThat(kept).isEqualTo(numbers("route", last + 1 - kept.size(), last + 1, 1));
+		}
+		assertThat(this.handled).doesNotContain("route:0");
+	}
+
+	private void restore(Map<String, byte[]> files) throws IOException {
+		stop();
+		this.inbox = Files.createTempDirectory(this.directory, "start");
+		for (Map.Entry<String, byte[]> file : files.entrySet()) {
+			Files.write(this.inbox.resolve(file.getKey()), file.getValue());
+		}
+		this.handled.clear();
 	}
 
 	@Test
@@ -105,13 +138,15 @@ class ReplayStorageTests extends ReplayFixture {
 	}
 
 	private ClosedInbox closed(Path directory) {
-		return new ClosedInbox(KeyPrefix.ofConfigured("default"), new InboxSettings("default", directory, maxSize(), WINDOW, 1 << 20));
+		return new ClosedInbox(KeyPrefix.ofConfigured("default"),
+				new InboxSettings("default", directory, maxSize(), WINDOW, 1 << 20));
 	}
 
 	/**
 	 * The fixture is from a crash during a replay of "route". Both routes had got "one",
-	 * "erased" and "two", and then "skipped", which "route" skipped. After a restart, they
-	 * got "three" and "late", and "route" skipped "late" too. "waiting" is in its backlog.
+	 * "erased" and "two", and then "skipped", which "route" skipped. After a restart,
+	 * they got "three" and "late", and "route" skipped "late" too. "waiting" is in its
+	 * backlog.
 	 */
 	@Test
 	void keptMessagesOfFormatOneAreReplayed() throws IOException {
@@ -120,11 +155,11 @@ class ReplayStorageTests extends ReplayFixture {
 		FileSystemUtils.copyRecursively(FIXTURE, this.inbox);
 		deploy(running("route", "a/#"), running("other", "a/#"));
 		assertThat(this.handled).containsExactly("route:one", "route:two", "route:three", "route:waiting");
-		assertThat(control().orders()).extracting(BacklogOrder::action).containsExactly(BacklogOrder.Action.DISCARD, BacklogOrder.Action.REPLAY);
+		assertThat(control().orders()).extracting(BacklogOrder::action)
+			.containsExactly(BacklogOrder.Action.DISCARD, BacklogOrder.Action.REPLAY);
 		assertThat(replayed("route")).containsExactly("route:one", "route:two", "route:three", "route:waiting");
-		assertThat(replayed("other")).containsExactly("other:one", "other:two", "other:skipped", "other:three", "other:late", "other:waiting");
+		assertThat(replayed("other")).containsExactly("other:one", "other:two", "other:skipped", "other:three",
+				"other:late", "other:waiting");
 	}
-
-
 
 }
