@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-import io.gobridge.mqtt.chaos.replicated.History.Delivery;
 import io.gobridge.mqtt.chaos.replicated.History.Failover;
 import io.gobridge.mqtt.chaos.replicated.History.Publish;
 import io.gobridge.mqtt.chaos.replicated.History.Replica;
