@@ -48,6 +48,7 @@
 		<bench.backlog.seconds>600</bench.backlog.seconds>
 		<bench.backlog.route>batch</bench.backlog.route>
 		<bench.takeover.messages>500000</bench.takeover.messages>
+		<bench.kept>1000000</bench.kept>
 		<bench.growth.seconds>1800</bench.growth.seconds>
 		<bench.requests>20</bench.requests>
 		<bench.routes>1000,3000,10000</bench.routes>
@@ -228,7 +229,7 @@
 									<goal>exec</goal>
 								</goals>
 								<configuration>
-									<commandlineArgs>${bench.jvm.args} -Dbench.parts=${bench.parts} -Dbench.contenders=${bench.contenders} -Dbench.runs=${bench.runs} -Dbench.seconds=${bench.seconds} -Dbench.warmup=${bench.warmup} -Dbench.receive-maximum=${bench.receive-maximum} -Dbench.scale=${bench.scale} -Dbench.kills=${bench.kills} -Dbench.deployments=${bench.deployments} -Dbench.patience=${bench.patience} -Dbench.at-once.windows=${bench.at-once.windows} -Dbench.payload=${bench.payload} -Dbench.delay=${bench.delay} -Dbench.intake.delay=${bench.intake.delay} -Dbench.stored-keys=${bench.stored-keys} -Dbench.messages=${bench.messages} -Dbench.backlog.seconds=${bench.backlog.seconds} -Dbench.backlog.route=${bench.backlog.route} -Dbench.takeover.messages=${bench.takeover.messages} -Dbench.growth.seconds=${bench.growth.seconds} -Dbench.requests=${bench.requests} -Dbench.routes=${bench.routes} -Dbench.sessions=${bench.sessions} -Dbench.devices=${bench.devices} -Dbench.busy-session.routes=${bench.busy-session.routes} &quot;-Dbench.app.args=${bench.app.args}&quot; -Dbench.keep=${bench.keep} &quot;-Dbench.baseline=${bench.baseline}&quot; -cp %classpath io.gobridge.mqtt.benchmarks.EndToEnd</commandlineArgs>
+									<commandlineArgs>${bench.jvm.args} -Dbench.parts=${bench.parts} -Dbench.contenders=${bench.contenders} -Dbench.runs=${bench.runs} -Dbench.seconds=${bench.seconds} -Dbench.warmup=${bench.warmup} -Dbench.receive-maximum=${bench.receive-maximum} -Dbench.scale=${bench.scale} -Dbench.kills=${bench.kills} -Dbench.deployments=${bench.deployments} -Dbench.patience=${bench.patience} -Dbench.at-once.windows=${bench.at-once.windows} -Dbench.payload=${bench.payload} -Dbench.delay=${bench.delay} -Dbench.intake.delay=${bench.intake.delay} -Dbench.stored-keys=${bench.stored-keys} -Dbench.messages=${bench.messages} -Dbench.backlog.seconds=${bench.backlog.seconds} -Dbench.backlog.route=${bench.backlog.route} -Dbench.takeover.messages=${bench.takeover.messages} -Dbench.kept=${bench.kept} -Dbench.growth.seconds=${bench.growth.seconds} -Dbench.requests=${bench.requests} -Dbench.routes=${bench.routes} -Dbench.sessions=${bench.sessions} -Dbench.devices=${bench.devices} -Dbench.busy-session.routes=${bench.busy-session.routes} &quot;-Dbench.app.args=${bench.app.args}&quot; -Dbench.keep=${bench.keep} &quot;-Dbench.baseline=${bench.baseline}&quot; -cp %classpath io.gobridge.mqtt.benchmarks.EndToEnd</commandlineArgs>
 								</configuration>
 							</execution>
 						</executions>

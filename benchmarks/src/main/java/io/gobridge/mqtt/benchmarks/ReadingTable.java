@@ -86,9 +86,13 @@ final class ReadingTable {
 		}
 	}
 
+	void clearReadings() {
+		this.sql.execute("truncate reading");
+	}
+
 	/** Empties the table, and the de-duplication keys if there are any. */
 	void clear() {
-		this.sql.execute("truncate reading");
+		clearReadings();
 		if (this.sql.queryForObject("select to_regclass(?)::text", String.class, JdbcLoop.KEY_TABLE) != null) {
 			this.sql.execute("truncate " + JdbcLoop.KEY_TABLE);
 		}

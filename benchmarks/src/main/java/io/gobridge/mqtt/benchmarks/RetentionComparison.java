@@ -42,7 +42,8 @@ final class RetentionComparison {
 	void run() throws Exception {
 		List<Target> targets = new ArrayList<>();
 		for (List<Setup> pair : List.of(List.of(Setup.PRESET, Setup.PRESET_KEEPING),
-				List.of(Setup.REPLICATED, Setup.REPLICATED_KEEPING))) {
+				List.of(Setup.REPLICATED, Setup.REPLICATED_KEEPING),
+				List.of(Setup.PRESET_DEDUP, Setup.PRESET_DEDUP_KEEPING))) {
 			String title = "Batches with " + pair.get(1).name();
 			targets.add(new Target(title, pair.get(1).name(), pair.get(0).name(), 97));
 			this.rounds.deploy(pair.stream().map(Setup::withEndpoints).toList(), (all) -> compare(title, all));
@@ -59,17 +60,21 @@ final class RetentionComparison {
 
 	private void compare(String title, List<Deployment> all) throws Exception {
 		int kept = this.testbed.options().kept();
+		int part = Math.max(1, kept / REPLAYED_PART / Ingest.BATCH_SIZE) * Ingest.BATCH_SIZE;
 		for (Deployment deployment : all) {
 			this.testbed.note("Sending %,d messages to %s", kept, deployment.setup().name());
-			long before = deployment.stored();
-			deployment.publisher().flood(FLEET, kept, RateTrack.AHEAD, () -> deployment.stored() - before);
-			deployment.table().verifyAndClear(kept);
+			deployment.stopKeyCleaner();
+			for (int sent = 0; sent < kept; sent += part) {
+				long before = deployment.stored();
+				deployment.publisher().flood(FLEET, part, RateTrack.AHEAD, () -> deployment.stored() - before);
+				deployment.table().verifyAndClear(part);
+			}
 		}
 		this.rounds.compare(title, "Rows",
 				all.stream().<Track>map((deployment) -> new StoringTrack(deployment, Ingest.BATCH)).toList());
 		for (Deployment deployment : all) {
 			for (int round = 0; deployment.setup().keeps() && round < this.testbed.options().common().runs(); round++) {
-				compareReplay(deployment, Math.max(1, kept / REPLAYED_PART / Ingest.BATCH_SIZE) * Ingest.BATCH_SIZE);
+				compareReplay(deployment, part);
 			}
 		}
 		for (int round = 0; round < this.testbed.options().kills(); round++) {
@@ -89,7 +94,8 @@ final class RetentionComparison {
 		long rows = deployment.stored() + messages;
 		endpoints.post(ROUTE + "resume", "{}");
 		double backlog = secondsUntil(deployment, rows, start);
-		deployment.table().verifyAndClear(messages);
+		deployment.table().verify(messages);
+		deployment.table().clearReadings();
 
 		start = System.nanoTime();
 		JsonNode counted = JsonMapper.shared()

@@ -80,6 +80,8 @@ record Setup(String name, String client, List<String> properties, boolean raised
 
 	static final Setup PRESET_KEEPING = PRESET.variant("keeping", RETENTION);
 
+	static final Setup PRESET_DEDUP_KEEPING = PRESET_DEDUP.variant("keeping", RETENTION);
+
 	static final Setup REPLICATED_KEEPING = REPLICATED.variant("keeping", RETENTION);
 
 	static final Setup SPRING_INTEGRATION_X8 = SPRING_INTEGRATION.onEightThreads();
@@ -114,7 +116,7 @@ record Setup(String name, String client, List<String> properties, boolean raised
 			GOBRIDGE_WIDE, INBOX, PRESET, DEDUP, INBOX_DEDUP, PRESET_DEDUP, PRESET_TX, PRESET_TX_DEDUP,
 			PRESET_TRANSACTIONAL, RECORDING, RECORDING_TX, PROVIDED, PROVIDED_TX, REPLICATED, REPLICATED_TX,
 			SPRING_INTEGRATION_X8, HIVEMQ_X8, PRESET_X8, REPLICATED_X8, PRESET_TX_X8, REPLICATED_TX_X8, ACTUATOR,
-			ACTUATOR_TX, DIGESTS, SORTED, PRESET_KEEPING, REPLICATED_KEEPING);
+			ACTUATOR_TX, DIGESTS, SORTED, PRESET_KEEPING, PRESET_DEDUP_KEEPING, REPLICATED_KEEPING);
 
 	private static Setup of(String client) {
 		return new Setup(client, client, List.of(), false);

@@ -374,7 +374,7 @@ public final class Inbox {
 
 	private void settled(InboxEntry entry) {
 		this.settled.add(entry);
-		this.journal.noteIfGivenUp(entry, this.queues.keptFrom());
+		this.journal.noteIfLeftOut(entry, this.queues.keptFrom());
 		this.journal.finished(entry);
 		setTimer();
 	}

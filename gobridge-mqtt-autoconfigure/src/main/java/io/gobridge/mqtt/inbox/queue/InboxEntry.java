@@ -41,8 +41,7 @@ public final class InboxEntry {
 	/** The bytes that the reader has borrowed from an overdraft for this entry. */
 	int overdrawn;
 
-	/** Whether its route has made it a dead letter or a stored retry. */
-	volatile boolean givenUp;
+	volatile boolean leftOut;
 
 	private final QueueKey key;
 
@@ -85,11 +84,10 @@ public final class InboxEntry {
 	}
 
 	/**
-	 * Says that the message has become a dead letter or a stored retry, so that the
-	 * route's replays leave it out. Call it before the entry is settled.
+	 * Keeps the message from its route's replays. Call it before the entry is settled.
 	 */
-	public void giveUp() {
-		this.givenUp = true;
+	public void leaveOutOfReplays() {
+		this.leftOut = true;
 	}
 
 	public QueueKey key() {

@@ -281,8 +281,8 @@ public final class InboxReadScheduler {
 	}
 
 	public void finish(InboxEntry entry) {
-		if (entry.givenUp) {
-			this.queues.kept().note(entry.sequence, KeptMessages.Fate.GIVEN_UP, entry.key().route());
+		if (entry.leftOut) {
+			this.queues.kept().note(entry.sequence, KeptMessages.Fate.LEFT_OUT, entry.key().route());
 		}
 		this.log.finish(entry.owner, entry.sequence, entry.size, entry.receivedAt);
 	}

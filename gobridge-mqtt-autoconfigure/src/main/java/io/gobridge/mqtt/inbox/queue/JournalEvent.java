@@ -25,8 +25,8 @@ enum JournalEvent {
 	RETURNED(3),
 
 	/**
-	 * The message is settled. If it is kept and was given up, an entry with the negated
-	 * number of the queue comes first, which releases without a retention ignore.
+	 * The message is settled. If it is kept but left out of replays, an entry with the
+	 * negated number of the queue comes first, which releases without a retention ignore.
 	 */
 	FINISHED(4),
 

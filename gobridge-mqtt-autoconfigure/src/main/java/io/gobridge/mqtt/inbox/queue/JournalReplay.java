@@ -114,7 +114,7 @@ public final class JournalReplay {
 	private void noteFinished(Subject subject) {
 		InboxQueue queue = this.queues.find(Math.abs(subject.queue()));
 		if (queue != null && subject.queue() < 0) {
-			this.queues.kept().note(subject.sequence(), KeptMessages.Fate.GIVEN_UP, queue.key.route());
+			this.queues.kept().note(subject.sequence(), KeptMessages.Fate.LEFT_OUT, queue.key.route());
 		}
 		else if (queue != null && queue.isUnfinished(subject.sequence())) {
 			this.finished.computeIfAbsent(queue, (absent) -> new TreeSet<>()).add(subject.sequence());

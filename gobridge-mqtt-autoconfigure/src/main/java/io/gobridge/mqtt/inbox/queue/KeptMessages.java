@@ -179,8 +179,8 @@ public final class KeptMessages {
 		/** The route has finished it. Another note may say how. */
 		FINISHED,
 
-		/** The route has made it a dead letter or a stored retry. */
-		GIVEN_UP,
+		/** The route has made it a dead letter or a stored retry, or found it a copy. */
+		LEFT_OUT,
 
 		/** An operator has discarded it from the route's backlog. */
 		DISCARDED,

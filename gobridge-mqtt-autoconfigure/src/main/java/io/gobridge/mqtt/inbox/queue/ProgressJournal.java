@@ -179,9 +179,12 @@ public final class ProgressJournal {
 		}
 	}
 
-	/** Records that a kept message was given up, if so. Call it before it is finished. */
-	public void noteIfGivenUp(InboxEntry entry, long keptFrom) {
-		if (entry.givenUp && entry.sequence >= keptFrom) {
+	/**
+	 * Records that replays leave a kept message out, if so. Call it before it is
+	 * finished.
+	 */
+	public void noteIfLeftOut(InboxEntry entry, long keptFrom) {
+		if (entry.leftOut && entry.sequence >= keptFrom) {
 			this.recording.run(() -> add(JournalEvent.FINISHED, -entry.owner.number, entry.sequence));
 		}
 	}

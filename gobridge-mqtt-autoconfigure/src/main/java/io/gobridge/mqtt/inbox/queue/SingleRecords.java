@@ -120,7 +120,7 @@ public final class SingleRecords {
 		 * removal durable.
 		 */
 		public void remove() throws IOException {
-			SingleRecords.this.queues.kept().note(this.record.sequence(), KeptMessages.Fate.GIVEN_UP, this.route);
+			SingleRecords.this.queues.kept().note(this.record.sequence(), KeptMessages.Fate.LEFT_OUT, this.route);
 			finish();
 			// If the record is still unfinished, it lies beyond its queue's read
 			// position, where finish() has no effect. Rewrite the segment without the

@@ -829,6 +829,11 @@ public final class RoutedDelivery implements LaneTask, DeferredAcknowledgment.Ta
 	void duplicate() {
 		if (settles()) {
 			route().registration().countDuplicate();
+			// A replay that begins after the original would take a device's copy for new.
+			// A repeated delivery may have met its own key instead.
+			if (this.settlement != null && !this.delivery.duplicate() && !this.progress.isRetried()) {
+				this.settlement.leaveOutOfReplays();
+			}
 			release(ArrivalOutcome.DUPLICATE);
 		}
 	}
@@ -990,7 +995,7 @@ public final class RoutedDelivery implements LaneTask, DeferredAcknowledgment.Ta
 		if (this.settlement != null) {
 			try {
 				if (outcome == ArrivalOutcome.DEAD_LETTERED || outcome == ArrivalOutcome.RETRY_LATER) {
-					this.settlement.givenUp();
+					this.settlement.leaveOutOfReplays();
 				}
 				this.recovery.released(this);
 			}

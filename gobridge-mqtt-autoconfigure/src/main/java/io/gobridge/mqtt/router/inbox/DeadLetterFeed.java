@@ -157,7 +157,7 @@ final class DeadLetterFeed {
 		if (letter != null) {
 			this.written++;
 			if (entry.key().kind() == QueueKey.Kind.ROUTE) {
-				entry.giveUp();
+				entry.leaveOutOfReplays();
 			}
 			this.reader.settle(entry);
 			this.routing.inbox().flushJournalSoon();

@@ -45,8 +45,8 @@ final class InboxReceipt implements Settlement {
 	/** Whether its handler was allowed to begin. */
 	boolean begun;
 
-	/** Whether the message has become a dead letter or a stored retry. */
-	volatile boolean givenUp;
+	/** Whether the route's replays must not get the message. */
+	volatile boolean leftOut;
 
 	/**
 	 * Whether the current call had to go through {@link SuspectSlot}, because the message
@@ -135,8 +135,8 @@ final class InboxReceipt implements Settlement {
 	}
 
 	@Override
-	public void givenUp() {
-		this.givenUp = true;
+	public void leaveOutOfReplays() {
+		this.leftOut = true;
 	}
 
 	@Override

@@ -360,8 +360,8 @@ final class RouteFeed {
 				return;
 			}
 			settled.state = State.SETTLED;
-			if (settled.givenUp) {
-				((receipt != null) ? receipt : settled).entry.giveUp();
+			if (settled.leftOut) {
+				((receipt != null) ? receipt : settled).entry.leaveOutOfReplays();
 			}
 			if (receipt == null) {
 				this.reader.settle(settled.entry);

@@ -23,6 +23,8 @@ public final class DeliveryProgress {
 
 	private int probes;
 
+	private boolean retried;
+
 	private @Nullable Object heldWith;
 
 	private volatile boolean failsLate;
@@ -69,6 +71,7 @@ public final class DeliveryProgress {
 	}
 
 	public void beginAttempt() {
+		this.retried |= this.attempts > 0;
 		this.attempts++;
 		moveTo(DeliveryState.RUNNING);
 	}
@@ -79,7 +82,13 @@ public final class DeliveryProgress {
 	 */
 	public void undoAttempt() {
 		this.attempts--;
+		this.retried = true;
 		moveTo(DeliveryState.QUEUED);
+	}
+
+	/** Whether an earlier attempt may have committed, although it has failed. */
+	public boolean isRetried() {
+		return this.retried;
 	}
 
 	public int attempts() {
@@ -126,7 +135,7 @@ public final class DeliveryProgress {
 	 * not keep this object.
 	 */
 	public boolean isBlank() {
-		return this.attempts == 0 && this.heldWith == null && !this.repeated && this.state.isOpen();
+		return this.attempts == 0 && !this.retried && this.heldWith == null && !this.repeated && this.state.isOpen();
 	}
 
 }

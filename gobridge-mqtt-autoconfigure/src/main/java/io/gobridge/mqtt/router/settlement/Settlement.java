@@ -65,8 +65,11 @@ public interface Settlement {
 	 */
 	void settledByRoute();
 
-	/** Called first if the route has made the message a dead letter or a stored retry. */
-	default void givenUp() {
+	/**
+	 * Called first if the message has become a dead letter or a stored retry, or is a
+	 * copy of a handled message.
+	 */
+	default void leaveOutOfReplays() {
 	}
 
 	/**

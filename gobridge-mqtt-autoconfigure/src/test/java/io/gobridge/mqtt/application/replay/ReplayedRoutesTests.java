@@ -97,12 +97,27 @@ class ReplayedRoutesTests {
 		List<MqttDelivery> first = route.messages();
 		route.batches.clear();
 
-		assertThat(replay("batches")).isEqualTo(61);
+		assertThat(replay("batches")).isEqualTo(31);
 
 		assertThat(route.batches).anyMatch((batch) -> batch.size() > 1);
 		assertThat(route.messages()).allMatch(MqttDelivery::duplicate)
 			.extracting(ReplayedRoutesTests::describe)
 			.isEqualTo(first.stream().map(ReplayedRoutesTests::describe).toList());
+	}
+
+	@Test
+	void aCopyStaysADuplicateIfTheReplayBeginsAfterItsOriginal() {
+		Batches route = start(Batches.class);
+		send("meters/1", "original");
+		await().until(() -> route.messages().size() == 1);
+		Instant from = route.messages().getFirst().receivedAt().plusMillis(1);
+		await().until(() -> Instant.now().isAfter(from.plusMillis(1)));
+		send("meters/1", "original");
+		send("meters/1", "next");
+		await().until(() -> route.messages().size() == 2);
+		operator("batches").awaitIdle();
+
+		assertThat(operator("batches").count(from)).isOne();
 	}
 
 	@Test
@@ -117,13 +132,13 @@ class ReplayedRoutesTests {
 		operator("requests").awaitIdle();
 
 		route.failing.add("bad");
-		assertThat(replay("requests")).isEqualTo(4);
+		assertThat(replay("requests")).isEqualTo(3);
 		MqttDeadLetters letters = this.application.bean(MqttDeadLetters.class);
-		await("a dead letter for each copy").until(() -> letters.count() == 2);
+		await().until(() -> letters.count() == 1);
 		route.failing.clear();
 		assertThat(letters.list(DeadLetterFilter.ALL, null, 10))
 			.extracting((letter) -> letters.redrive(letter.id()).join().outcome())
-			.containsExactly(RedriveResult.Outcome.HANDLED, RedriveResult.Outcome.HANDLED);
+			.containsExactly(RedriveResult.Outcome.HANDLED);
 		request("bad");
 		request("last");
 
