@@ -1,12 +1,12 @@
 package io.gobridge.mqtt.application.inbox;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-import io.gobridge.mqtt.application.SessionAwait;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
@@ -27,6 +27,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.NestedExceptionUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
 /**
@@ -76,7 +77,7 @@ class InboxOfAnotherApplicationTests {
 		run("audit", "other", (engine) -> {
 			assertThat(output).contains("holds 300 messages", "add 'telemetry/default'");
 			// A stop during the first CONNECT would leave an unknown history.
-			SessionAwait.awaitActive(engine.session());
+			assertThatNoException().isThrownBy(() -> engine.session().awaitFirstConnection(Duration.ofSeconds(30)));
 		});
 		assertRefused(runner("audit", "other", "store.import-from=audit/default"), "application 'telemetry'");
 		assertRefused(runner("", "default"), "this is an application without a name");
