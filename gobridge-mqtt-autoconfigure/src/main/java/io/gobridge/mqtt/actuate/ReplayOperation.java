@@ -3,6 +3,7 @@ package io.gobridge.mqtt.actuate;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 import io.gobridge.mqtt.inbox.queue.BacklogCount;
@@ -20,6 +21,10 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
  * stops the route's replay.
  */
 record ReplayOperation(BacklogTarget target, Instant now) {
+
+	private static final String OLDEST = "oldestKept";
+
+	private static final String BEFORE = "beforeOldestKept";
 
 	WebEndpointResponse<Object> run(@Nullable OffsetDateTime from, @Nullable OffsetDateTime until,
 			@Nullable String topicFilter, @Nullable String confirm) {
@@ -41,21 +46,33 @@ record ReplayOperation(BacklogTarget target, Instant now) {
 		}
 		ReplayPlan plan = control.plan(confirmed.selection());
 		BacklogOrder order = BacklogTarget.await(control.replay(plan), plan::position);
-		return new WebEndpointResponse<>(describe(order, "REQUESTED"), Responses.ACCEPTED);
+		// The oldest messages may have gone since the count.
+		Map<String, @Nullable Object> body = describe(order, "REQUESTED");
+		body.putAll(reach(from.toInstant()));
+		return new WebEndpointResponse<>(body, Responses.ACCEPTED);
 	}
 
 	private WebEndpointResponse<Object> count(ReplayPlan plan, Instant from, boolean refused) {
 		BacklogCount count = BacklogTarget.await(this.target.control().count(plan), plan::position);
-		InboxSnapshot inbox = this.target.parts().router().inbox();
-		Instant oldest = (inbox != null) ? inbox.oldestKept() : null;
-		boolean before = oldest == null || from.isBefore(oldest);
+		Map<String, @Nullable Object> reach = reach(from);
+		Object oldest = reach.get(OLDEST);
 		String warning = (oldest == null) ? "No message is kept. "
 				: "The range begins before the oldest kept message, which arrived at " + oldest + ". ";
 		Map<String, @Nullable Object> body = this.target.offer(count, refused,
-				(before ? warning : "") + "This replays " + count.messages() + " messages");
-		body.put("oldestKept", oldest);
-		body.put("beforeOldestKept", before);
+				(Boolean.TRUE.equals(reach.get(BEFORE)) ? warning : "") + "This replays " + count.messages()
+						+ " messages");
+		body.putAll(reach);
 		return new WebEndpointResponse<>(body, WebEndpointResponse.STATUS_BAD_REQUEST);
+	}
+
+	/** The fields that say whether the kept messages reach back to a time. */
+	private Map<String, @Nullable Object> reach(Instant from) {
+		InboxSnapshot inbox = this.target.parts().router().inbox();
+		Instant oldest = (inbox != null) ? inbox.oldestKept() : null;
+		Map<String, @Nullable Object> reach = new LinkedHashMap<>();
+		reach.put(OLDEST, oldest);
+		reach.put(BEFORE, oldest == null || from.isBefore(oldest));
+		return reach;
 	}
 
 	WebEndpointResponse<Object> stop() {

@@ -41,7 +41,7 @@ public final class World implements AutoCloseable {
 
 	private static final Path FAKETIME = Path.of("/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1");
 
-	private static final Pattern UNREPLAYED = Pattern.compile("(\\d+) messages were erased before their turn");
+	private static final Pattern UNREPLAYED = Pattern.compile("(\\d+) messages were left out");
 
 	static final int KEEP_ALIVE_SECONDS = 3;
 

@@ -21,8 +21,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -71,20 +69,20 @@ class ReplayRecipeTests extends PresetFixture {
 			await().until(() -> rows(database), List.of(-6, -5, -4, 1, 2, 3)::equals);
 			readings.factor = 1;
 
-			JsonNode check = RecipeShell.eventually()
-				.until(() -> JsonMapper.shared().readTree(shell("")),
-						(answer) -> answer.path("count").asInt() == 3 && answer.path("oldestKept").isString());
-			assertThat(check.path("beforeOldestKept").asBoolean(true)).isFalse();
-			assertThat(Instant.parse(check.path("oldestKept").asString())).isBefore(this.from);
-
+			RecipeShell.eventually()
+				.until(() -> shell(""), (answer) -> answer.contains("done. This replays 3 messages"));
 			repairWhileAHandlerRuns(readings);
 			publish(9, 9);
 			await().until(() -> rows(database), List.of(1, 2, 3, 4, 5, 6, 7, 8, 9)::equals);
 
-			String replay = Recipe.block(PAGE, "shell", "psql").replaceAll("psql.*\n| && post resume.*", "");
+			String replay = Recipe.block(PAGE, "shell", "psql").replaceAll(" &&\n.*", "");
 			RecipeShell.eventually().until(() -> firstOperation(leader), "COMPLETED"::equals);
 			shell(replay);
 			assertThat(shell(Recipe.block(PAGE, "shell", "stop"))).contains("\"replay\":\"STOPPED\"", "\"done\":0");
+			// A range that begins before the kept messages deletes no row.
+			this.from = this.from.minusSeconds(3600);
+			assertThat(shell(Recipe.block(PAGE, "shell", "psql").strip() + " || echo refused")).contains("refused");
+			shell(Recipe.block(PAGE, "shell", "stop"));
 			shell("post resume '{}'");
 			publish(10, 10);
 			await().until(() -> rows(database).contains(10));

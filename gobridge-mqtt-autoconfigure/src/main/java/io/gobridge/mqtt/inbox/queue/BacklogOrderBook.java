@@ -106,6 +106,11 @@ public final class BacklogOrderBook {
 		return Stream.concat(Stream.of(discard), replays).map(BacklogOrder::route).toList();
 	}
 
+	/** Counts a message that the replay with this key does not get. */
+	void countMissed(QueueKey replay) {
+		this.orders.stream().filter((order) -> order.isReplayOf(replay)).forEach((order) -> order.missed++);
+	}
+
 	/** Whether a record is to be discarded from a queue. */
 	public boolean discards(InboxQueue queue, InboxRecord<?> record, byte[] value) {
 		for (BacklogOrder order : this.orders) {

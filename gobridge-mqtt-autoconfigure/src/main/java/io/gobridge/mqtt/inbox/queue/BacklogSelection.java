@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * time
  * @param endSequence the message's sequence number must be below this number
  * @param endQueue the number of the message's queue must be below this number. This limit
- * leaves out messages that the route takes over later
+ * leaves out messages that the route takes over later. For a replay, it is the number of
+ * the route's earlier replays
  * @param from for a replay, the earliest time at which the message may have arrived;
  * otherwise {@code null}
  */

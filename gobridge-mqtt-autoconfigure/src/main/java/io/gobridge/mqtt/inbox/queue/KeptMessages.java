@@ -77,6 +77,18 @@ public final class KeptMessages {
 		return (this.notes.size() > limit) ? this.notes.firstKey() : null;
 	}
 
+	/**
+	 * Notes a discard. A replayed record only leaves its replay, since it was handled.
+	 */
+	void discarded(InboxQueue queue, long sequence) {
+		if (queue.key.isReplay()) {
+			this.orders.countMissed(queue.key);
+		}
+		else {
+			note(sequence, Fate.DISCARDED, queue.key.route());
+		}
+	}
+
 	/** What has become of a record, for each route that has finished it. */
 	List<Note> notesOf(InboxRecord<InboxQueue> record) {
 		List<Note> found = new ArrayList<>(this.notes.getOrDefault(record.sequence(), List.of()));
@@ -132,10 +144,7 @@ public final class KeptMessages {
 	private boolean misses(InboxQueue queue, InboxRecord<InboxQueue> record) {
 		boolean misses = queue.key.isReplay() && queue.isUnread(record.sequence());
 		if (misses) {
-			this.orders.all()
-				.stream()
-				.filter((order) -> order.isReplayOf(queue.key))
-				.forEach((order) -> order.missed++);
+			this.orders.countMissed(queue.key);
 		}
 		return misses;
 	}

@@ -160,7 +160,7 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 				}
 			}
 			if (selected && queue.isUnread(sequence)) {
-				noteDiscarded(sequence);
+				this.queues.kept().discarded(queue, sequence);
 				this.log.finish(queue, sequence, record.size(), record.receivedAt());
 				finished = true;
 			}
@@ -188,10 +188,6 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 		boolean handled = outsideBacklog && this.queues.kept().isHandled(record);
 		this.queues.kept().note(record.sequence(), KeptMessages.Fate.ERASED, "");
 		return handled ? 1 : 0;
-	}
-
-	private void noteDiscarded(long sequence) {
-		this.queues.kept().note(sequence, KeptMessages.Fate.DISCARDED, this.order.route());
 	}
 
 	private boolean mayRewrite() {
@@ -233,8 +229,11 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 		if (isToBeErased(record)) {
 			this.erased += erase(record, owners.stream().noneMatch(selection::includes));
 		}
-		if (owners.removeIf((queue) -> queue.isUnread(record.sequence()) && selection.includes(queue))) {
-			noteDiscarded(record.sequence());
+		List<InboxQueue> leaving = owners.stream()
+			.filter((queue) -> queue.isUnread(record.sequence()) && selection.includes(queue))
+			.toList();
+		leaving.forEach((queue) -> this.queues.kept().discarded(queue, record.sequence()));
+		if (owners.removeAll(leaving)) {
 			this.dropped++;
 		}
 		return owners;
@@ -252,7 +251,7 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 		this.applySettlements.run();
 		for (InUse record : this.inUse) {
 			if (!kept.contains(record.sequence) && record.queue.isUnfinished(record.sequence)) {
-				noteDiscarded(record.sequence);
+				this.queues.kept().discarded(record.queue, record.sequence);
 				this.log.finish(record.queue, record.sequence, record.size, record.receivedAt);
 				count(1);
 			}

@@ -5,8 +5,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 
 import io.gobridge.mqtt.inbox.log.InboxLog;
@@ -20,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * the kept records that a {@link ReplayPlan} has chosen. The records keep their sequence
  * numbers, so the route's reader hands them out in order, and before its newer backlog.
  * <p>
- * Any thread may call {@link #plan}, {@link #start} and {@link #stop}. The other methods
- * are for the thread of the inbox.
+ * Any thread may call {@link #plan}, {@link #count}, {@link #start} and {@link #stop}.
+ * The other methods are for the thread of the inbox.
  */
 public final class ReplayOperator {
 
@@ -42,6 +44,12 @@ public final class ReplayOperator {
 
 	private final BacklogOperator.Host host;
 
+	/**
+	 * How many replays each route has begun. A count carries that number, so that
+	 * confirming it twice cannot replay the messages twice.
+	 */
+	private final Map<String, Long> begun = new ConcurrentHashMap<>();
+
 	private final List<Start> starts = new ArrayList<>();
 
 	public ReplayOperator(InboxLog<InboxQueue> log, QueueTable queues, InboxReadScheduler scheduler,
@@ -56,7 +64,24 @@ public final class ReplayOperator {
 	}
 
 	public ReplayPlan plan(BacklogSelection selection, ReplayPlan.Target target) {
-		return new ReplayPlan(selection, target, this.queues, now().toEpochMilli(), this.retention.cutoff());
+		boolean counted = selection.endQueue() != Long.MAX_VALUE;
+		return new ReplayPlan(counted ? selection : selection.endingAt(Long.MAX_VALUE, begun(selection.route())),
+				target, this.queues, now().toEpochMilli(), this.retention.cutoff());
+	}
+
+	private long begun(String route) {
+		return this.begun.getOrDefault(route, 0L);
+	}
+
+	/** Counts the messages of a replay, unless the route's last replay is running. */
+	public CompletableFuture<BacklogCount> count(ReplayPlan plan) {
+		return (runningFor(plan.selection().route()) != null) ? CompletableFuture.failedFuture(stillRunning())
+				: this.scanner.choose(plan);
+	}
+
+	private static IllegalStateException stillRunning() {
+		return new IllegalStateException(
+				"A replay of this route is still running. Stop it, or ask again when inbox.operations shows its end");
 	}
 
 	private Instant now() {
@@ -67,10 +92,13 @@ public final class ReplayOperator {
 	public CompletableFuture<BacklogOrder> start(ReplayPlan plan) {
 		String route = plan.selection().route();
 		return this.host.call((result) -> {
-			if (runningFor(route) != null || !this.queues.orders().preparing.add(route)) {
-				throw new IllegalStateException("A replay of this route is still running. Stop it, or ask again "
-						+ "when inbox.operations shows its end");
+			if (runningFor(route) != null || this.queues.orders().preparing.contains(route)) {
+				throw stillRunning();
 			}
+			if (plan.selection().endQueue() != begun(route)) {
+				throw new IllegalStateException("The route has had a replay since this count. Ask for a new token");
+			}
+			this.queues.orders().preparing.add(route);
 			Start start = new Start(plan, result, now().plus(PATIENCE));
 			this.starts.add(start);
 			this.scheduler.hold(route);
@@ -118,8 +146,8 @@ public final class ReplayOperator {
 		this.starts.forEach(Start::tryPass);
 		for (BacklogOrder replay : this.operator.running(Action.REPLAY)) {
 			if (updateProgress(replay) == 0) {
-				this.operator.endNow(replay, true, (replay.missed == 0) ? null
-						: replay.missed + " messages were erased before their turn, or new messages needed their room");
+				this.operator.endNow(replay, true, (replay.missed == 0) ? null : replay.missed
+						+ " messages were left out, since new messages needed their room or an operator has discarded them");
 			}
 		}
 	}
@@ -241,6 +269,7 @@ public final class ReplayOperator {
 				queues.orders().add(order);
 				ReplayOperator.this.host.checkpoint();
 				order.accept();
+				ReplayOperator.this.begun.merge(this.route, 1L, Long::sum);
 				order.stored().complete(null);
 				this.result.complete(order);
 			}

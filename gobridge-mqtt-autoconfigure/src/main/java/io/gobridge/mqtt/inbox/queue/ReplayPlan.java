@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.inbox.queue;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,6 +29,10 @@ import org.jspecify.annotations.Nullable;
  * have the same topic and payload, and no subscription identifier in common. If one of
  * them was stored for the route, that copy alone counts. Otherwise the route is newer
  * than the publish, and gets the first copy.
+ * <p>
+ * A retained message that came because of a subscription is older than its arrival says.
+ * So only its own route gets it, and only if no other route's copy of that topic precedes
+ * it.
  */
 public final class ReplayPlan {
 
@@ -49,6 +54,9 @@ public final class ReplayPlan {
 	private final SequenceBits chosen = new SequenceBits();
 
 	private final LinkedHashMap<Content, Copies> recent = new LinkedHashMap<>();
+
+	/** The hashes of the topics on which another route's copy was chosen. */
+	private final SequenceTable adoptedTopics = new SequenceTable(0);
 
 	/** The segments that the pass has read from their first record. */
 	private final Set<Segment<InboxQueue>> read = new HashSet<>();
@@ -107,9 +115,19 @@ public final class ReplayPlan {
 				wanted = false;
 			}
 		}
+		if (message.retained() && !this.target.retainsAsPublished.test(message.topic())) {
+			choose(record.sequence(), null, own, wanted && own && !this.adoptedTopics.contains(hash(message.topic())));
+			return;
+		}
 		// Of the publishes since the count, the route's own copy may still be on its way.
 		boolean adoptable = routed && record.sequence() < this.selection.endSequence();
-		choose(record.sequence(), copiesOf(message), own, wanted && (own || adoptable));
+		if (choose(record.sequence(), copiesOf(message), own, wanted && (own || adoptable)) && !own) {
+			this.adoptedTopics.put(hash(message.topic()));
+		}
+	}
+
+	private static long hash(String topic) {
+		return ((long) FrameFile.checksum(topic.getBytes(StandardCharsets.UTF_8)) << Integer.SIZE) + topic.hashCode();
 	}
 
 	private boolean isInTime(MqttDelivery message) {
@@ -140,7 +158,7 @@ public final class ReplayPlan {
 		return copies;
 	}
 
-	private void choose(long sequence, @Nullable Copies copies, boolean own, boolean wanted) {
+	private boolean choose(long sequence, @Nullable Copies copies, boolean own, boolean wanted) {
 		if (own && copies != null && copies.adopted > 0) {
 			this.chosen.set(copies.adopted, false);
 			this.messages--;
@@ -155,10 +173,12 @@ public final class ReplayPlan {
 			copies.decided = true;
 			copies.adopted = own ? 0 : sequence;
 		}
+		return chosen;
 	}
 
 	BacklogCount count() {
-		return new BacklogCount(this.messages, this.selection.endingAt(this.cursor.selection().endSequence(), 0), 0);
+		return new BacklogCount(this.messages,
+				this.selection.endingAt(this.cursor.selection().endSequence(), this.selection.endQueue()), 0);
 	}
 
 	/** The chosen records that a segment still has, after the pass. */
@@ -183,8 +203,11 @@ public final class ReplayPlan {
 	 * @param key the key under which it gets new messages
 	 * @param ids its id and its former ids
 	 * @param topics whether its filters match a topic
+	 * @param retainsAsPublished whether a topic's live messages may have the RETAIN flag
+	 * too
 	 */
-	public record Target(QueueKey key, Set<String> ids, Predicate<String> topics) {
+	public record Target(QueueKey key, Set<String> ids, Predicate<String> topics,
+			Predicate<String> retainsAsPublished) {
 	}
 
 	private record Content(String topic, int length, int checksum) {

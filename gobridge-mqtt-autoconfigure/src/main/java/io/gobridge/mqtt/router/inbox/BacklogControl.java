@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.inbox.queue.BacklogCount;
@@ -178,15 +179,23 @@ public final class BacklogControl {
 		RouteRegistration route = feed.dispatch.route().registration();
 		Set<String> ids = new HashSet<>(route.formerly());
 		ids.add(route.id());
-		TopicTrie.Builder<Boolean> builder = TopicTrie.builder();
-		route.routedFilters().forEach((filter) -> builder.add(filter, true));
-		TopicTrie<Boolean> filters = builder.build();
+		Stream<RouteRegistration> keepingFlag = this.feeds.stream()
+			.map((any) -> any.dispatch.route().registration())
+			.filter((any) -> any.definition().retainAsPublished());
 		return this.inbox.replays()
-			.plan(selection, new ReplayPlan.Target(feed.key, ids, (topic) -> !filters.match(topic).isEmpty()));
+			.plan(selection, new ReplayPlan.Target(feed.key, ids, topicsOf(Stream.of(route)), topicsOf(keepingFlag)));
 	}
 
+	private static Predicate<String> topicsOf(Stream<RouteRegistration> routes) {
+		TopicTrie.Builder<Boolean> builder = TopicTrie.builder();
+		routes.forEach((route) -> route.routedFilters().forEach((filter) -> builder.add(filter, true)));
+		TopicTrie<Boolean> filters = builder.build();
+		return (topic) -> !filters.match(topic).isEmpty();
+	}
+
+	/** See {@link ReplayOperator#count}. */
 	public CompletableFuture<BacklogCount> count(ReplayPlan plan) {
-		return scanner().choose(plan);
+		return this.inbox.replays().count(plan);
 	}
 
 	/** See {@link ReplayOperator#start}. */

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.harness.DeadLetterStores;
 import io.gobridge.mqtt.inbox.queue.BacklogCount;
@@ -83,6 +84,42 @@ class ReplayChoiceTests extends ReplayFixture {
 		}
 		assertThat(replayable(all("second"))).isEqualTo(1);
 		assertThat(replayable(all("first"))).isEqualTo(3);
+	}
+
+	@Test
+	void retainedMessageForANewSubscriptionReplacesNoNewerValue() {
+		deploy(running("old", "a/#"));
+		Stream.of("1", "2", "3").forEach((text) -> send(text, null, "a/#"));
+		deploy(running("old", "a/#"), running("new", "+/x"));
+		this.retained = true;
+		send("1", null, "+/x");
+		receive("b/x", "only retained", null, plan().get("+/x").identifier());
+		work();
+		assertThat(replayed("old")).containsExactly("old:1", "old:2", "old:3");
+		assertThat(replayed("new")).containsExactly("new:1", "new:2", "new:3", "new:only retained");
+	}
+
+	@Test
+	void liveMessageWithTheRetainFlagIsOrdinary() {
+		deploy(running("old", "a/#").retainAsPublished(true));
+		this.retained = true;
+		Stream.of("1", "2").forEach((text) -> send(text, null, "a/#"));
+		deploy(running("old", "a/#").retainAsPublished(true), running("new", "+/x"));
+		assertThat(replayed("new")).containsExactly("new:1", "new:2");
+	}
+
+	@Test
+	void discardOfAReplayLeavesItsMessagesForTheNextReplay() {
+		deploy(running("route", "a/#"));
+		publishNumbers(0, 100);
+		pause("route");
+		BacklogOrder replay = replay(all("route"));
+		publishNumbers(100, 104);
+		discard("route", null);
+		resume("route");
+		assertCompleted(replay, 0);
+		assertThat(replay.outcome().message()).startsWith("100 messages were left out");
+		assertThat(replayed("route")).isEqualTo(numbers("route", 0, 100, 1));
 	}
 
 	@Test
@@ -180,7 +217,7 @@ class ReplayChoiceTests extends ReplayFixture {
 		assertCompleted(discard, 100);
 		resume("other");
 		assertThat(this.handled).isEqualTo(numbers("other", 0, 200, 2));
-		assertCompleted(replay, route.equals("route") ? 100 : 200);
+		assertCompleted(replay, 100);
 	}
 
 	private MqttRouteDefinitionBuilder rejecting(String id, String filter) {

@@ -24,6 +24,9 @@ abstract class ReplayFixture extends BacklogFixture {
 	/** Takes effect at the next deployment. */
 	Duration retention = Duration.ofHours(1);
 
+	/** Whether received messages have the RETAIN flag. */
+	boolean retained;
+
 	private int packetId;
 
 	@Override
@@ -39,8 +42,8 @@ abstract class ReplayFixture extends BacklogFixture {
 
 	void receive(String topic, String text, Duration expiry, int... identifiers) {
 		this.packetId = this.packetId % 65_535 + 1;
-		epoch().accept(new StoredDelivery(topic, text.getBytes(StandardCharsets.UTF_8), 1, false, false, null, null,
-				null, expiry, false, UserProperties.empty(), IntStream.of(identifiers).boxed().toList(), "test",
+		epoch().accept(new StoredDelivery(topic, text.getBytes(StandardCharsets.UTF_8), 1, this.retained, false, null,
+				null, null, expiry, false, UserProperties.empty(), IntStream.of(identifiers).boxed().toList(), "test",
 				this.clock.now()), this.packetId, identifiers);
 	}
 

@@ -174,6 +174,18 @@ class ReplayOrderTests extends ReplayFixture {
 		assertThat(replayed("route")).isEqualTo(numbers("route", 0, 110, 1));
 	}
 
+	@Test
+	void countIsConfirmedOnlyOnce() {
+		deploy(running("route", "a/#"));
+		publish("a/1", "one");
+		BacklogSelection counted = answer(control().count(control().plan(all("route")))).selection();
+		answer(control().replay(control().plan(counted)));
+		assertThat(control().count(control().plan(all("route"))).exceptionNow()).hasMessageContaining("still running");
+		settle();
+		assertThat(failure(control().replay(control().plan(counted)))).hasMessageContaining("new token");
+		assertThat(this.handled).containsExactly("route:one", "route:one");
+	}
+
 	private Throwable failure(CompletableFuture<?> request) {
 		work();
 		return request.exceptionNow();
