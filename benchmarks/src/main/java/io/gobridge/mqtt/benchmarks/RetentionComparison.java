@@ -108,11 +108,12 @@ final class RetentionComparison {
 		deployment.table().verifyAndClear(messages);
 		add("Replay, rows a second", deployment, messages / replay);
 		add("Replay against a backlog, %", deployment, 100 * backlog / replay);
-		Await.until("the end of the replay", () -> JsonMapper.shared()
-			.readTree(endpoints.send("GET /actuator/mqtt/default"))
-			.at("/inbox/operations")
-			.valueStream()
-			.noneMatch((operation) -> operation.path("state").asString().equals("RUNNING")));
+		Await.until("the end of the replay",
+				() -> JsonMapper.shared()
+					.readTree(endpoints.send("GET /actuator/mqtt/default"))
+					.at("/inbox/operations")
+					.valueStream()
+					.noneMatch((operation) -> operation.path("state").asString().equals("RUNNING")));
 
 		start = System.nanoTime();
 		JsonNode whole = JsonMapper.shared()
