@@ -11,7 +11,6 @@ import java.util.function.Supplier;
 
 import io.gobridge.mqtt.inbox.queue.FailoverBuffer;
 import io.gobridge.mqtt.runtime.MemoryBudget;
-import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +41,7 @@ public record InboxSettings(String session, Path directory, long maxSize, int wi
 			Consumer<Duration> sleeper) {
 		this(session, directory, maxSize, window, MemoryBudget.fixed(memory), () -> Long.MAX_VALUE, sleeper, null,
 				(evidence) -> {
-				}, null, SessionClock.SYSTEM::now);
+				}, null, () -> Instant.EPOCH);
 	}
 
 	/**
