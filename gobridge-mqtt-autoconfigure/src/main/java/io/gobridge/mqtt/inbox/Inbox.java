@@ -216,7 +216,7 @@ public final class Inbox {
 		this.scanner = new BacklogScanner(this.log, this.queues, settings.session(), this::signal);
 		this.operator = new BacklogOperator(this.log, this.queues, this.scheduler, new OperatorHost());
 		this.mayBeMarked = this.queues.keptFrom() != OwnerTable.KEEPS_NONE || settings.retention() != null;
-		this.retention = new Retention(this.log, this.queues, settings.retention(), settings.clock(), this::rewritten);
+		this.retention = new Retention(this.log, this.queues, settings.retention(), settings.ago(), this::rewritten);
 		this.replays = new ReplayOperator(this.log, this.queues, this.scheduler, this.scanner, this.retention,
 				this.operator, new OperatorHost());
 		this.qos0Mark = new Qos0Mark(directory.path());

@@ -6,8 +6,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 import io.gobridge.mqtt.inbox.queue.FailoverBuffer;
 import io.gobridge.mqtt.runtime.MemoryBudget;
@@ -27,11 +27,11 @@ import org.jspecify.annotations.Nullable;
  * @param failover keeps the last stored messages in memory, if the inbox is in a database
  * @param damage receives the names of the files that are kept as evidence of damage
  * @param retention how long handled messages are kept, or {@code null} for not at all
- * @param clock tells the time, for the retention
+ * @param ago tells the arrival time of a message of an age, for the retention
  */
 public record InboxSettings(String session, Path directory, long maxSize, int window, MemoryBudget memory,
 		LongSupplier frameLimit, Consumer<Duration> sleeper, @Nullable FailoverBuffer failover,
-		Consumer<List<String>> damage, @Nullable Duration retention, Supplier<Instant> clock) {
+		Consumer<List<String>> damage, @Nullable Duration retention, Function<Duration, Instant> ago) {
 
 	/**
 	 * Settings with a fixed memory limit, and with no failover buffer, damage listener or
@@ -41,7 +41,7 @@ public record InboxSettings(String session, Path directory, long maxSize, int wi
 			Consumer<Duration> sleeper) {
 		this(session, directory, maxSize, window, MemoryBudget.fixed(memory), () -> Long.MAX_VALUE, sleeper, null,
 				(evidence) -> {
-				}, null, () -> Instant.EPOCH);
+				}, null, (age) -> Instant.EPOCH);
 	}
 
 	/**

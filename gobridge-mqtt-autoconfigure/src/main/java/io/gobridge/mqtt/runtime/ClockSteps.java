@@ -51,6 +51,19 @@ public final class ClockSteps {
 		});
 	}
 
+	/** What the system clock showed when it was really earlier by a duration. */
+	public Instant ago(Duration age) {
+		return this.lock.get(() -> {
+			Instant then = look().minus(age);
+			for (Step step : this.steps.reversed()) {
+				if (then.isBefore(step.latestBefore.plus(step.length))) {
+					then = then.minus(step.length);
+				}
+			}
+			return then;
+		});
+	}
+
 	private Instant look() {
 		// Read the monotonic clock first, so that a pause between the two reads makes
 		// ages too low, not too high.

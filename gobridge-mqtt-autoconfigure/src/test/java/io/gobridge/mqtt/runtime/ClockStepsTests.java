@@ -2,6 +2,8 @@ package io.gobridge.mqtt.runtime;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
 
 import io.gobridge.mqtt.session.SteppedClock;
 import org.junit.jupiter.api.Test;
@@ -27,6 +29,19 @@ class ClockStepsTests {
 		assertThat(this.steps.since(beforeTheStart)).hasMinutes(3);
 		assertThat(this.steps.since(before)).hasMinutes(2);
 		assertThat(this.steps.since(after)).hasMinutes(1);
+	}
+
+	@Test
+	void earlierTimeIsWhatTheClockShowedThen() {
+		Map<Duration, Instant> shown = new HashMap<>();
+		for (int minutes = 5; minutes > 0; minutes--) {
+			shown.put(Duration.ofMinutes(minutes), this.clock.now());
+			this.clock.advance(MINUTE.dividedBy(2));
+			this.clock.setWrong(Duration.ofDays(5 - minutes));
+			assertThat(this.steps.ago(Duration.ZERO)).isEqualTo(this.clock.now());
+			this.clock.advance(MINUTE.dividedBy(2));
+		}
+		shown.forEach((age, time) -> assertThat(this.steps.ago(age)).isEqualTo(time));
 	}
 
 	@Test

@@ -66,7 +66,7 @@ public final class ReplayOperator {
 	public ReplayPlan plan(BacklogSelection selection, ReplayPlan.Target target) {
 		boolean counted = selection.endQueue() != Long.MAX_VALUE;
 		return new ReplayPlan(counted ? selection : selection.endingAt(Long.MAX_VALUE, begun(selection.route())),
-				target, this.queues, now().toEpochMilli(), this.retention.cutoff());
+				target, this.queues, this.retention);
 	}
 
 	private long begun(String route) {

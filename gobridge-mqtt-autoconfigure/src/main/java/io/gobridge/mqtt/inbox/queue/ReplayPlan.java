@@ -47,7 +47,7 @@ public final class ReplayPlan {
 
 	private final KeptMessages kept;
 
-	private final long now;
+	private final Retention retention;
 
 	private final long cutoff;
 
@@ -65,15 +65,13 @@ public final class ReplayPlan {
 
 	private long messages;
 
-	ReplayPlan(BacklogSelection selection, Target target, QueueTable queues, long now, long cutoff) {
+	ReplayPlan(BacklogSelection selection, Target target, QueueTable queues, Retention retention) {
 		this.selection = selection;
 		this.target = target;
 		this.kept = queues.kept();
-		this.now = now;
-		this.cutoff = cutoff;
-		// The pass ends with the log, since the route may have handled more messages
-		// since
-		// they were counted.
+		this.retention = retention;
+		this.cutoff = retention.cutoff();
+		// The pass ends with the log: the route may have handled more since the count.
 		this.cursor = new BacklogCursor(new BacklogSelection(selection.route(), null, selection.olderThan(),
 				Long.MAX_VALUE, 0, selection.from()), 0);
 		this.cursor.includeKept(queues);
@@ -134,7 +132,7 @@ public final class ReplayPlan {
 		long receivedAt = message.receivedAt().toEpochMilli();
 		Duration expiry = message.messageExpiry();
 		return receivedAt >= this.cutoff && this.selection.overlaps(receivedAt, receivedAt)
-				&& (expiry == null || this.now - receivedAt < expiry.toMillis());
+				&& (expiry == null || receivedAt > this.retention.cutoff(expiry));
 	}
 
 	/**

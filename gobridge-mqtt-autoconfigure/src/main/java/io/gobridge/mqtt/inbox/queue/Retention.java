@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.Supplier;
+import java.util.Map;
+import java.util.function.Function;
 
 import io.gobridge.mqtt.inbox.log.InboxLog;
 import io.gobridge.mqtt.inbox.log.OwnerTable;
@@ -44,7 +44,7 @@ public final class Retention {
 	/** In milliseconds, or 0 if the retention is off. */
 	private final long period;
 
-	private final Supplier<Instant> clock;
+	private final Function<Duration, Instant> ago;
 
 	private final Runnable rewritten;
 
@@ -54,16 +54,17 @@ public final class Retention {
 
 	/**
 	 * Begins to keep new messages, if there is a period.
+	 * @param ago tells the arrival time of a message of an age
 	 * @param rewritten runs when segments were replaced or removed
 	 */
-	public Retention(InboxLog<InboxQueue> log, QueueTable queues, @Nullable Duration period, Supplier<Instant> clock,
+	public Retention(InboxLog<InboxQueue> log, QueueTable queues, @Nullable Duration period, Function<Duration, Instant> ago,
 			Runnable rewritten) {
 		this.log = log;
 		this.queues = queues;
 		this.kept = queues.kept();
 		this.period = (period != null) ? Collections.min(List.of(period, ChronoUnit.MILLENNIA.getDuration())).toMillis()
 				: 0;
-		this.clock = clock;
+		this.ago = ago;
 		this.rewritten = rewritten;
 		if (this.period > 0) {
 			this.kept.begin(log.nextSequence());
@@ -84,7 +85,12 @@ public final class Retention {
 	 * Messages that arrived before this time, in milliseconds of the epoch, have expired.
 	 */
 	long cutoff() {
-		return (this.period > 0) ? this.clock.get().toEpochMilli() - this.period : Long.MAX_VALUE;
+		return (this.period > 0) ? cutoff(Duration.ofMillis(this.period)) : Long.MAX_VALUE;
+	}
+
+	/** The arrival time, in milliseconds of the epoch, of a message of an age. */
+	long cutoff(Duration age) {
+		return this.ago.apply(age).toEpochMilli();
 	}
 
 	/** Works out the room for kept messages, after the volume was measured. */
@@ -116,9 +122,9 @@ public final class Retention {
 		}
 		Long noted = this.kept.firstNoteBeyond(MAX_NOTES);
 		if (noted != null) {
-			Long key = this.log.segments().floorKey(noted);
-			if (key != null && Objects.requireNonNull(this.log.segments().get(key)).last() >= noted) {
-				rewrite(Objects.requireNonNull(this.log.segments().get(key)));
+			Map.Entry<Long, Segment<InboxQueue>> holder = this.log.segments().floorEntry(noted);
+			if (holder != null && holder.getValue().last() >= noted) {
+				rewrite(holder.getValue());
 			}
 			// The note's record may be gone, as after damage.
 			this.kept.copied(noted, noted);

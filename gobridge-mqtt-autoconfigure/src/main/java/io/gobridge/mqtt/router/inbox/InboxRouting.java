@@ -188,7 +188,7 @@ public final class InboxRouting {
 		this.inbox = Inbox.open(new InboxSettings(settings.session(), directory, settings.inbox().maxSize(),
 				settings.routeWindow(), settings.memory().routeWindows(), settings.memory()::frameLimit,
 				(time) -> LockSupport.parkNanos(context.clock().realTime(time).toNanos()), failover,
-				context.statistics()::damaged, enabled ? settings.inbox().retention() : null, context.clock()::now),
+				context.statistics()::damaged, enabled ? settings.inbox().retention() : null, this.clock::ago),
 				executor, context.loop(), context.ports().degradations(), this::changed);
 		for (RouteHistory.Period period : this.inbox.history().periods()) {
 			for (String filter : period.filters()) {

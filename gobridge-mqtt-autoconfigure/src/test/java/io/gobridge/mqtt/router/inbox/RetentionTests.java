@@ -54,6 +54,23 @@ class RetentionTests extends ReplayFixture {
 	}
 
 	@Test
+	void forwardJumpOfTheClockExpiresNothing() throws IOException {
+		this.retention = Duration.ofMinutes(2);
+		deploy(running("route", "a/#"));
+		publish("a/1", "elder");
+		receive("a/1", "expiring", Duration.ofMinutes(1));
+		settle();
+		this.clock.setWrong(Duration.ofDays(1));
+		pass(Duration.ofSeconds(30));
+		publish("a/1", "younger");
+		assertThat(replayed("route")).containsExactly("route:elder", "route:expiring", "route:younger");
+		pass(Duration.ofSeconds(106));
+		assertThat(storedBytes()).doesNotContain("elder").contains("younger");
+		pass(Duration.ofSeconds(30));
+		assertThat(segments()).isEmpty();
+	}
+
+	@Test
 	void pausedReplayOutlastsTheRetention() {
 		this.retention = Duration.ofMinutes(1);
 		deploy(running("route", "a/#"));
