@@ -145,12 +145,13 @@ public final class DeadLetterCodec {
 			.writeInt(delivery.subscriptionIdentifiers().size());
 		delivery.subscriptionIdentifiers().forEach(output::writeInt);
 		output.writeUserProperties(delivery.userProperties()).writeRest(causes(deadLetter.causes()));
-		if (Replayable.isReplayed(delivery)) {
+		long replay = Replayable.replayOf(delivery);
+		if (replay != Replayable.NO_REPLAY) {
 			if (deadLetter.causes().isEmpty()) {
 				// Earlier versions take whatever follows the properties for the causes.
 				output.writeByte(CAUSES).writeInt(0);
 			}
-			output.writeByte(REPLAY).writeLong(Replayable.replayOf(delivery));
+			output.writeByte(REPLAY).writeLong(replay);
 		}
 		return output.toByteArray();
 	}

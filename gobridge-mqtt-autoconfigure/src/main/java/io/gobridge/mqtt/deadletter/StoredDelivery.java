@@ -19,6 +19,12 @@ public record StoredDelivery(String topic, byte[] payload, int qos, boolean reta
 		List<Integer> subscriptionIdentifiers, String session, Instant receivedAt,
 		long replay) implements MqttDelivery, Replayable {
 
+	public StoredDelivery {
+		if (replay != NO_REPLAY && responseTopic != null && !responseTopic.isEmpty()) {
+			responseTopic = NOWHERE;
+		}
+	}
+
 	/** Creates a message that is not being replayed. */
 	public StoredDelivery(String topic, byte[] payload, int qos, boolean retained, boolean duplicate,
 			@Nullable String contentType, @Nullable String responseTopic, byte @Nullable [] correlationData,
@@ -51,9 +57,7 @@ public record StoredDelivery(String topic, byte[] payload, int qos, boolean reta
 
 	/** The same message, delivered again. */
 	public StoredDelivery asDuplicate() {
-		return new StoredDelivery(this.topic, this.payload, this.qos, this.retained, true, this.contentType,
-				this.responseTopic, this.correlationData, this.messageExpiry, this.payloadIsUtf8, this.userProperties,
-				this.subscriptionIdentifiers, this.session, this.receivedAt, this.replay);
+		return replayedBy(this.replay);
 	}
 
 	/** The same message, delivered again by the replay with this number. */

@@ -7,7 +7,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 import io.gobridge.mqtt.message.MqttDelivery;
-import io.gobridge.mqtt.message.Replayable;
 import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.publish.MqttPublishException;
@@ -132,7 +131,7 @@ public final class TopicDeadLetterStore implements DeadLetterStore {
 			// the outbox.
 			.durable(false)
 			.contentType(delivery.contentType())
-			.responseTopic(Replayable.isReplayed(delivery) ? null : delivery.responseTopic())
+			.responseTopic(delivery.responseTopic())
 			.correlationData(delivery.correlationData())
 			.payloadIsUtf8(delivery.payloadIsUtf8())
 			.userProperties(userProperties(deadLetter))

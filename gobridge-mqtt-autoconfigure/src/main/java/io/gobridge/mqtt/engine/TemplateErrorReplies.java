@@ -5,7 +5,6 @@ import java.util.concurrent.RejectedExecutionException;
 
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.message.MqttDelivery;
-import io.gobridge.mqtt.message.Replayable;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.publish.MqttRequestException;
 import io.gobridge.mqtt.publish.PublishOptions;
@@ -18,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Answers a request that no handler could handle: an empty message with a user property
  * that names the kind of failure, and nothing from the handler's exception, which may
- * contain what is none of the requester's business. A replayed request gets no answer.
+ * contain what is none of the requester's business.
  *
  * @param operations publishes the answer
  * @param executor runs this, since publishing may wait for room
@@ -29,7 +28,7 @@ record TemplateErrorReplies(MqttOperations operations, Executor executor) implem
 
 	@Override
 	public void givenUp(MqttDelivery delivery, DeadLetterCode code, Executor context) {
-		String topic = Replayable.isReplayed(delivery) ? null : Reply.responseTopic(delivery);
+		String topic = Reply.responseTopic(delivery);
 		if (topic == null) {
 			return;
 		}

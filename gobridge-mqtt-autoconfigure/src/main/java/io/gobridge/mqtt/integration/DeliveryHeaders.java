@@ -64,9 +64,8 @@ final class DeliveryHeaders {
 		if (delivery.contentType() != null) {
 			headers.put(MessageHeaders.CONTENT_TYPE, delivery.contentType());
 		}
-		String responseTopic = ReplayedRequests.responseTopic(delivery);
-		if (responseTopic != null) {
-			headers.put(MqttHeaders.RESPONSE_TOPIC, responseTopic);
+		if (delivery.responseTopic() != null) {
+			headers.put(MqttHeaders.RESPONSE_TOPIC, delivery.responseTopic());
 		}
 		byte[] correlationData = delivery.correlationData();
 		if (correlationData != null) {

@@ -249,8 +249,7 @@ public class MqttTemplateMessageHandler extends AbstractMessageHandler {
 		String topic = this.outbound.topicOf(message);
 		PublishOptions options = this.outbound.optionsOf(message);
 		MqttOperations operations = Objects.requireNonNull(this.operations, "not initialized");
-		CompletableFuture<PublishResult> result = ReplayedRequests.publish(operations, topic, message.getPayload(),
-				options);
+		CompletableFuture<PublishResult> result = operations.publish(topic, message.getPayload(), options);
 		if (this.async) {
 			BiConsumer<@Nullable PublishResult, @Nullable Throwable> completion = (value, failure) -> completed(message,
 					topic, result, value, failure);

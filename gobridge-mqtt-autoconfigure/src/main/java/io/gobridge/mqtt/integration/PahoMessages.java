@@ -26,7 +26,7 @@ final class PahoMessages implements ClientMessages {
 
 	@Override
 	public Object copyOf(MqttDelivery delivery) {
-		MqttMessage message = of(delivery, 0, Set.of(), delivery.responseTopic());
+		MqttMessage message = of(delivery, 0, Set.of());
 		message.setPayload(delivery.payload().clone());
 		byte[] correlationData = delivery.correlationData();
 		if (correlationData != null) {
@@ -36,16 +36,11 @@ final class PahoMessages implements ClientMessages {
 	}
 
 	/**
-	 * Returns a delivery as a Paho message for an adapter.
+	 * Returns a delivery as a Paho message.
 	 * @param id the number that takes the place of the packet identifier
 	 * @param withoutProperties names of user properties to leave out
 	 */
 	static MqttMessage of(MqttDelivery delivery, int id, Set<String> withoutProperties) {
-		return of(delivery, id, withoutProperties, ReplayedRequests.responseTopic(delivery));
-	}
-
-	private static MqttMessage of(MqttDelivery delivery, int id, Set<String> withoutProperties,
-			@Nullable String responseTopic) {
 		MqttMessage message = new MqttMessage(delivery.payload());
 		message.setId(id);
 		message.setQos(delivery.qos());
@@ -56,8 +51,8 @@ final class PahoMessages implements ClientMessages {
 		if (delivery.contentType() != null) {
 			properties.setContentType(delivery.contentType());
 		}
-		if (responseTopic != null) {
-			properties.setResponseTopic(responseTopic);
+		if (delivery.responseTopic() != null) {
+			properties.setResponseTopic(delivery.responseTopic());
 		}
 		byte[] correlationData = delivery.correlationData();
 		if (correlationData != null) {

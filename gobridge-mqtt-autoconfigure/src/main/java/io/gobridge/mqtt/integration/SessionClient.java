@@ -162,8 +162,7 @@ final class SessionClient {
 	IMqttToken publish(String topic, MqttMessage message, @Nullable Object userContext,
 			@Nullable MqttActionListener callback) throws MqttException {
 		PublishOptions options = PahoMessages.options(message);
-		CompletableFuture<PublishResult> result = ReplayedRequests.publish(this.operations, topic, message.getPayload(),
-				options);
+		CompletableFuture<PublishResult> result = this.operations.publish(topic, message.getPayload(), options);
 		if (result.isCompletedExceptionally()) {
 			throw result.handle((value, failure) -> SessionClientException.of(failure)).join();
 		}

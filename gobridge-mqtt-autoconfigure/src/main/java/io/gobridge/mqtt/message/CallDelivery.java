@@ -53,10 +53,9 @@ public final class CallDelivery implements DeliveryView {
 
 	@Override
 	public @Nullable String responseTopic() {
-		// A stored message may still have an empty one. A replayed request has none, so
-		// that no handler answers it again.
+		// A stored message may still have an empty one.
 		String topic = this.original.responseTopic();
-		return (topic != null && !topic.isEmpty() && !Replayable.isReplayed(this.original)) ? topic : null;
+		return (topic != null && !topic.isEmpty()) ? topic : null;
 	}
 
 	@Override

@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.message;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A delivery that can come from an operator's replay of the inbox. Internal.
  */
@@ -7,6 +9,12 @@ public interface Replayable {
 
 	/** The number of the replay of a message that is not being replayed. */
 	long NO_REPLAY = 0;
+
+	/**
+	 * The response topic of a replayed request. What is published to it, or below it, is
+	 * discarded, so that no kind of responder fails and none answers twice.
+	 */
+	String NOWHERE = "$gobridge/replayed";
 
 	/** The number that is unique to this delivery's replay, or {@link #NO_REPLAY}. */
 	long replay();
@@ -20,9 +28,9 @@ public interface Replayable {
 		};
 	}
 
-	/** Whether a delivery belongs to a replay. */
-	static boolean isReplayed(MqttDelivery delivery) {
-		return replayOf(delivery) != NO_REPLAY;
+	/** Whether a topic stems from the response topic of a replayed request. */
+	static boolean isNowhere(@Nullable String topic) {
+		return topic != null && topic.startsWith(NOWHERE);
 	}
 
 }

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
+import io.gobridge.mqtt.message.Replayable;
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
 import io.gobridge.mqtt.session.OutboundPublish;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +55,7 @@ public final class MqttTemplate implements MqttOperations {
 		}
 		// An expiry or a timeout says that the message is worthless when it is late.
 		if (options.qos() > 0 && options.messageExpiry() == null && options.timeout() == null
-				&& HandlerPublishes.isCollecting()) {
+				&& HandlerPublishes.isCollecting() && !Replayable.isNowhere(topic)) {
 			return publishInHandler(topic, payload, options);
 		}
 		CompletableFuture<PublishResult> published = send(topic, payload, options, null);
@@ -80,9 +81,16 @@ public final class MqttTemplate implements MqttOperations {
 
 	CompletableFuture<PublishResult> send(String topic, @Nullable Object payload, PublishOptions options,
 			@Nullable Predicate<MqttPublishException> waitsOffline) {
+		if (Replayable.isNowhere(topic)) {
+			return CompletableFuture.completedFuture(discarded(topic));
+		}
 		PublishWatch watch = this.observations.begin(this.messages.session(), topic, options);
 		return watched(watch, () -> this.messages.send(this.assembly.assemble(topic, payload, options),
 				options.timeout(), watch, null, waitsOffline));
+	}
+
+	private static PublishResult discarded(String topic) {
+		return new PublishResult(topic, 0, PublishResult.NO_MATCHING_SUBSCRIBERS, null);
 	}
 
 	private PublishFuture watched(@Nullable PublishWatch watch, Supplier<PublishFuture> publish) {
@@ -125,6 +133,12 @@ public final class MqttTemplate implements MqttOperations {
 	/** Takes a stage that completes once nothing will repeat the publish if it fails. */
 	DurableResult store(String topic, @Nullable Object payload, PublishOptions options,
 			CompletionStage<Void> unrepeated) {
+		if (Replayable.isNowhere(topic)) {
+			DurableResult uncounted = new DurableResult((outcome) -> {
+			}, null, unrepeated);
+			uncounted.succeed(discarded(topic));
+			return uncounted;
+		}
 		PublishWatch watch = this.observations.begin(this.messages.session(), topic, options);
 		DurableResult result = new DurableResult(this.messages::count, watch, unrepeated);
 		try {

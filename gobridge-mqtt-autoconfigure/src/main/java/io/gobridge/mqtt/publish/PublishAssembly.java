@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 
+import io.gobridge.mqtt.message.Replayable;
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
 import io.gobridge.mqtt.runtime.ValueFreeText;
 import io.gobridge.mqtt.session.OutboundPublish;
@@ -41,8 +42,10 @@ final class PublishAssembly {
 		PublishSyntax.checkTopic(topic);
 		Content content = content(topic, payload, options);
 		boolean utf8 = (options.payloadIsUtf8() != null) ? options.payloadIsUtf8() : content.text();
+		// A replayed request that is passed on asks for no answer.
+		String responseTopic = Replayable.isNowhere(options.responseTopic()) ? null : options.responseTopic();
 		OutboundPublish publish = new OutboundPublish(topic, content.bytes(), options.qos(), options.retain(), utf8,
-				expirySeconds(topic, options.messageExpiry()), content.contentType(), options.responseTopic(),
+				expirySeconds(topic, options.messageExpiry()), content.contentType(), responseTopic,
 				options.correlationData(), options.userProperties());
 		PublishSyntax.check(publish);
 		return publish;

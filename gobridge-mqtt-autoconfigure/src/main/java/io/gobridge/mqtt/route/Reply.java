@@ -12,6 +12,7 @@ import org.springframework.messaging.Message;
 import org.springframework.util.ClassUtils;
 
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.message.Replayable;
 import io.gobridge.mqtt.publish.PublishOptions;
 import io.gobridge.mqtt.topic.InvalidTopicNameException;
 import io.gobridge.mqtt.topic.TopicNames;
@@ -43,6 +44,9 @@ public record Reply(MqttDelivery request, String topic, Object value, @Nullable 
 		String topic = request.responseTopic();
 		if (topic == null || topic.isEmpty()) {
 			return null;
+		}
+		if (Replayable.isNowhere(topic)) {
+			return topic;
 		}
 		try {
 			TopicNames.validateForReplies(topic);

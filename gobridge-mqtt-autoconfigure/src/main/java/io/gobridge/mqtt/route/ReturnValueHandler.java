@@ -13,9 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
-import io.gobridge.mqtt.message.CallDelivery;
 import io.gobridge.mqtt.message.MqttDelivery;
-import io.gobridge.mqtt.message.Replayable;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.MethodTarget;
 import io.gobridge.mqtt.route.method.SuspendingFunction;
@@ -214,12 +212,7 @@ final class ReturnValueHandler {
 			warnIgnored("a batch method needs @SendTo to publish it");
 			return;
 		}
-		String responseTopic = Reply.responseTopic(CallDelivery.originalOf(request));
-		if (responseTopic != null && Replayable.isReplayed(request)
-				&& (requests.size() == 1 || this.topics.isEmpty())) {
-			// The value answers a replayed request, so it does not go to @SendTo either.
-			return;
-		}
+		String responseTopic = Reply.responseTopic(request);
 		if (responseTopic != null && requests.size() == 1) {
 			replies.add(new Reply(request, responseTopic, value, null));
 		}

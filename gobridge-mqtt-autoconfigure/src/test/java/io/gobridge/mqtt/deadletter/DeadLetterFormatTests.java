@@ -110,8 +110,8 @@ class DeadLetterFormatTests {
 		assertThat(DeadLetterCodec.decode("id", stored)).usingRecursiveComparison().isEqualTo(replayed);
 
 		stored[stored.length - 1 - Long.BYTES] = 2;
-		assertThat(Replayable.isReplayed(DeadLetterCodec.decode("id", stored).delivery())).as("a later version")
-			.isFalse();
+		assertThat(Replayable.replayOf(DeadLetterCodec.decode("id", stored).delivery())).as("a later version")
+			.isEqualTo(Replayable.NO_REPLAY);
 	}
 
 	@Test

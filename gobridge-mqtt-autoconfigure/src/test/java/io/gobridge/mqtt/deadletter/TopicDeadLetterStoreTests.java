@@ -76,7 +76,7 @@ class TopicDeadLetterStoreTests {
 					.of(StoredDelivery.of(DeadLetterFixture.full()).replayedBy(7), DeadLetterCode.HANDLER_FAILED,
 							DeadLetterFixture.RECEIVED)
 					.build());
-		assertThat(this.operations.options.responseTopic()).isNull();
+		assertThat(this.operations.options.responseTopic()).isEqualTo("$gobridge/replayed");
 	}
 
 	@Test

@@ -4,9 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -24,6 +22,8 @@ import io.gobridge.mqtt.harness.RunningApplication;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.UserProperties;
+import io.gobridge.mqtt.publish.MqttOperations;
+import io.gobridge.mqtt.publish.PublishOptions;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.store.EmbeddedStore;
 import org.junit.jupiter.api.Tag;
@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -39,6 +40,7 @@ import org.springframework.integration.config.EnableIntegration;
 import org.springframework.integration.dsl.IntegrationFlow;
 import org.springframework.integration.mqtt.inbound.Mqttv5PahoMessageDrivenChannelAdapter;
 import org.springframework.integration.mqtt.outbound.Mqttv5PahoMessageHandler;
+import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.messaging.handler.annotation.SendTo;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -54,14 +56,14 @@ import static org.awaitility.Awaitility.await;
 @SuppressWarnings("removal")
 class ReplayedRequestTests {
 
-	private static final List<String> RESPONDERS = List.of("value", "sendTo", "future", "batch", "flow", "paho");
+	private static final List<String> RESPONDERS = List.of("value", "sendTo", "future", "batch", "flow", "paho", "byHand", "durably");
 
 	@Test
 	void noResponderAnswersOrFails(@TempDir Path directory, CapturedOutput log) {
 		List<String> letters;
 		try (EmbeddedStore embedded = new EmbeddedStore(directory)) {
 			EmbeddedDeadLetterStore store = new EmbeddedDeadLetterStore(embedded, 100, "gobridge.mqtt.");
-			letters = Stream.concat(RESPONDERS.stream(), Stream.of("byHand", "forward"))
+			letters = Stream.concat(RESPONDERS.stream(), Stream.of("forward"))
 				.flatMap((topic) -> Stream.of(message(topic, "replayed", "out/answer").replayedBy(7),
 						message(topic, "live", "out/answer")))
 				.map((message) -> write(store, message))
@@ -86,9 +88,8 @@ class ReplayedRequestTests {
 				.extracting((each) -> each.topic() + " " + each.payload()
 						+ each.publish().getResponseTopic().map((topic) -> " for " + topic).orElse(""))
 				.containsExactly("out/answer live", "out/answer live", "out/answer live", "out/answer live",
-						"out/answer live", "out/answer live", "out/next replayed", "out/next live for out/answer",
+						"out/answer live", "out/answer live", "out/answer live", "out/answer/durably live", "out/next replayed", "out/next live for out/answer",
 						"out/other no request");
-			assertThat(running.bean(Responders.class).seen).containsExactly("replayed null", "live out/answer");
 			assertThat(log.getAll().substring(started)).doesNotContain("WARN", "ERROR");
 			assertThat(broker.log()).doesNotContain("$gobridge");
 		}
@@ -111,7 +112,8 @@ class ReplayedRequestTests {
 
 		private static final String RESPONSE_TOPIC = "headers['mqtt_responseTopic']";
 
-		final Queue<String> seen = new ConcurrentLinkedQueue<>();
+		@Autowired
+		MqttOperations mqtt;
 
 		@MqttRoute(topic = "value")
 		String value(String request) {
@@ -137,8 +139,13 @@ class ReplayedRequestTests {
 		}
 
 		@MqttRoute(topic = "byHand")
-		void byHand(String request, MqttDelivery delivery) {
-			this.seen.add(request + " " + delivery.responseTopic());
+		void byHand(String request, @Header("mqtt_responseTopic") String responseTopic) {
+			this.mqtt.publish(responseTopic, request);
+		}
+
+		@MqttRoute(topic = "durably")
+		void durably(String request, MqttDelivery delivery) {
+			this.mqtt.publishDurably(delivery.responseTopic() + "/durably", request, PublishOptions.builder().build()).published().join();
 		}
 
 		@Bean
