@@ -11,6 +11,9 @@ const SPAN = 30_000;
 /** The time from which rows are spoiled, or null. */
 let from = null;
 
+/** The answer to a stored replay whose rows are not deleted yet, or null. */
+let stored = null;
+
 let busy = false;
 
 async function spoil() {
@@ -25,19 +28,27 @@ function countMessages() {
 	return send("POST", `${ROUTE}/replay`, { from }).catch((failure) => failure.answer?.confirm ? failure.answer : Promise.reject(failure));
 }
 
-async function replay() {
-	// Fails without a retention, before a row is deleted.
+async function storeReplay() {
+	// Fails without a retention, before the route is paused.
 	await countMessages();
 	await send("POST", `${ROUTE}/pause`);
 	while ((await get(`${ROUTE}/backlog?limit=1`)).running > 0) {
 		await new Promise((resolve) => setTimeout(resolve, 200));
 	}
-	await send("DELETE", `spoiled-rows?from=${from}`);
 	const { confirm } = await countMessages();
-	const started = await send("POST", `${ROUTE}/replay`, { from, confirm });
-	from = null;
+	return send("POST", `${ROUTE}/replay`, { from, confirm });
+}
+
+/** Deletes only the rows that the stored replay brings back. */
+async function replay() {
+	stored ??= await storeReplay();
+	if (stored.oldestKept) {
+		await send("DELETE", `spoiled-rows?from=${stored.beforeOldestKept ? stored.oldestKept : from}`);
+	}
+	const messages = count(stored.count);
+	from = stored = null;
 	await send("POST", `${ROUTE}/resume`);
-	return `The spoiled rows are deleted, and the route handles ${count(started.count)} messages again.`;
+	return `The spoiled rows are deleted, and the route handles ${messages} messages again.`;
 }
 
 export function startReplay() {

@@ -106,6 +106,20 @@ class PageTests {
 		await().atMost(PATIENCE).until(() -> page.text(tile).startsWith("vault 0.5"));
 		assertThat(jdbc.sql(values).query(Double.class).list()).containsExactly(0.5);
 
+		// A refused replay must not cost the rows.
+		this.browser.executeScript("""
+				const real = window.fetch;
+				window.fetch = (path, options) => {
+					if (!options?.body?.includes("confirm")) {
+						return real(path, options);
+					}
+					window.fetch = real;
+					return Promise.resolve(new Response("{}", { status: 409 }));
+				};""");
+		page.press(".buttons", "", "Replay the spoiled rows");
+		page.awaitText("#replay-notice", "HTTP 409");
+		assertThat(jdbc.sql(values).query(Double.class).list()).containsExactly(0.5);
+
 		page.press(".buttons", "", "Replay the spoiled rows");
 		page.awaitText("#replay-notice", "messages again");
 		page.awaitText(tile, "500.0");
