@@ -63,9 +63,8 @@ class ReplayStoryTests {
 
 	private static final int DEVICES = 7;
 
-	/** The queue is larger than the default, for a slow machine's deployments. */
 	@AutoClose
-	private final MosquittoBroker broker = MosquittoBroker.builder().config("max_queued_messages 100000").start();
+	private final MosquittoBroker broker = MosquittoBroker.run();
 
 	@AutoClose
 	private final TestClient gateway = TestClient.connect(this.broker.port());
@@ -105,7 +104,7 @@ class ReplayStoryTests {
 		ChildProcess faulty = fork(application.properties("bug=true")).awaitAnswer("state", "ACTIVE");
 		IntStream.range(0, RIGHT + WRONG).forEach((number) -> sendNext());
 		await().until(() -> rows("watts < 1000") == WRONG);
-		this.devices.scheduleWithFixedDelay(this::sendNext, 0, 20, TimeUnit.MILLISECONDS);
+		this.devices.scheduleWithFixedDelay(this::sendNext, 0, 50, TimeUnit.MILLISECONDS);
 
 		ChildProcess leader = fork(application.properties("bug=false")).awaitAnswer("state", "STANDBY");
 		faulty.terminate();
@@ -117,9 +116,9 @@ class ReplayStoryTests {
 		OffsetDateTime from = this.sql.queryForObject("select min(received_at) from reading where watts < 1000",
 				OffsetDateTime.class);
 		operator.pause();
-		int deleted = this.sql.update("delete from reading where received_at >= ?", from);
 		awaitMoreReadings();
-		assertThat(operator.replay(from.toInstant())).isGreaterThanOrEqualTo(deleted).isGreaterThanOrEqualTo(WRONG);
+		int replayed = operator.replay(from.toInstant());
+		assertThat(this.sql.update("delete from reading where received_at >= ?", from)).isBetween(WRONG, replayed);
 		if (killed) {
 			leader.ask("hang");
 		}
