@@ -48,7 +48,7 @@ class PresetTests {
 	void noneHasNoInboxUnlessItIsSwitchedOn() {
 		assertThat(PresetKeys.of(bind("preset=none"))).isEqualTo(NONE);
 		assertThat(map(bind("preset=none", "inbox.enabled=true")).router().inbox())
-			.isEqualTo(new RouterSettings.Inbox(true, 1 << 30, false, 1, false, false, 192, null));
+			.isEqualTo(new RouterSettings.Inbox(true, 1 << 30, false, 1, false, false, 192, null, null));
 	}
 
 	@Test
@@ -57,7 +57,7 @@ class PresetTests {
 		assertThat(PresetKeys.of(properties)).isEqualTo(RESILIENT);
 		EngineSettings settings = map(properties);
 		assertThat(settings.router().inbox())
-			.isEqualTo(new RouterSettings.Inbox(true, 1 << 30, false, 0, true, false, 192, null));
+			.isEqualTo(new RouterSettings.Inbox(true, 1 << 30, false, 0, true, false, 192, null, null));
 		assertThat(settings.router().outages().http()).isTrue();
 		assertThat(settings.stores().onLocked()).isEqualTo(OnLocked.WAIT);
 	}

@@ -104,7 +104,7 @@ final class InboxProcess {
 		RouterSettings.Retry retry = new RouterSettings.Retry(setup.maxRetries(), firstPause, 2.0, GRACE,
 				List.of(HandlerFaults.NotRetryableException.class), List.of());
 		RouterSettings.Inbox inbox = this.preset
-				? new RouterSettings.Inbox(true, 1 << 20, false, 0, true, false, null, 64L << 20)
+				? new RouterSettings.Inbox(true, 1 << 20, false, 0, true, false, null, 64L << 20, null)
 				: new RouterSettings.Inbox(true, 1 << 20, false);
 		this.router = new TestRouter().session("model")
 			.loop(this.loop)

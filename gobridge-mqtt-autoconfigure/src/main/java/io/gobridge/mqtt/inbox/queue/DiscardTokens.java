@@ -32,7 +32,7 @@ public final class DiscardTokens {
 
 	public String issue(BacklogCount count) {
 		BacklogSelection selection = count.selection();
-		String numbers = Stream.of(count.messages(), selection.endSequence(), selection.endQueue(), count.handled())
+		String numbers = Stream.of(count.messages(), selection.endSequence(), selection.endQueue())
 			.map((number) -> Long.toString(number, RADIX))
 			.collect(Collectors.joining("-"));
 		TopicFilter filter = selection.topicFilter();
@@ -50,13 +50,12 @@ public final class DiscardTokens {
 	 * for this selection.
 	 */
 	public @Nullable BacklogCount redeem(String token, BacklogSelection selection) {
-		if (!token.matches("([0-9a-z]{1,12}-){4}[0-9a-f]+")) {
+		if (!token.matches("([0-9a-z]{1,12}-){3}[0-9a-f]+")) {
 			return null;
 		}
 		String[] parts = token.split("-", -1);
 		BacklogCount count = new BacklogCount(Long.parseLong(parts[0], RADIX),
-				selection.endingAt(Long.parseLong(parts[1], RADIX), Long.parseLong(parts[2], RADIX)),
-				Long.parseLong(parts[3], RADIX));
+				selection.endingAt(Long.parseLong(parts[1], RADIX), Long.parseLong(parts[2], RADIX)), 0);
 		return issue(count).equals(token) ? count : null;
 	}
 

@@ -118,7 +118,8 @@ public final class KeptMessages {
 
 	/** Whether a record is kept, and a route has finished it without a discard. */
 	boolean isHandled(InboxRecord<InboxQueue> record) {
-		return isKept(record) && isHandled(notesOf(record));
+		List<Note> notes = (record.sequence() >= this.from) ? notesOf(record) : List.of();
+		return !notes.contains(Note.ERASED) && isHandled(notes);
 	}
 
 	static boolean isHandled(List<Note> notes) {

@@ -113,13 +113,7 @@ public record RouterSettings(String session, boolean durable, int receiveMaximum
 
 		/** On a disk, with the window of the session. */
 		public Inbox(boolean enabled, long maxSize, boolean bypassed, int minQos, boolean isolateFailures) {
-			this(enabled, maxSize, bypassed, minQos, isolateFailures, false, null, null);
-		}
-
-		/** Without a retention. */
-		public Inbox(boolean enabled, long maxSize, boolean bypassed, int minQos, boolean isolateFailures,
-				boolean shared, @Nullable Integer routeWindow, @Nullable Long failoverBuffer) {
-			this(enabled, maxSize, bypassed, minQos, isolateFailures, shared, routeWindow, failoverBuffer, null);
+			this(enabled, maxSize, bypassed, minQos, isolateFailures, false, null, null, null);
 		}
 
 		/** No inbox. One that an earlier start has left is drained. */
