@@ -229,6 +229,19 @@ final class Deployment implements AutoCloseable {
 		return time;
 	}
 
+	/** Publishes an alarm, and returns the seconds until it is handled. */
+	double timeAlarm() throws Exception {
+		long alarm = alarm();
+		Await.until("an alarm", () -> this.application.isAliveAnd(handledAt(alarm) != null));
+		return (Objects.requireNonNull(handledAt(alarm)) - alarm) / 1e9;
+	}
+
+	/** Kills the application, and returns the seconds until a standby handles an alarm. */
+	double timeTakeover() throws Exception {
+		startSuccessor().kill();
+		return timeAlarm();
+	}
+
 	/** When an alarm was first handled, if it was. */
 	@Nullable Long handledAt(long alarm) {
 		return this.alarms.get(alarm);

@@ -102,7 +102,7 @@ final class ReplicaComparison {
 			double[] seconds = new double[this.testbed.options().kills()];
 			for (int kill = 0; kill < seconds.length; kill++) {
 				fill(deployment, backlog);
-				seconds[kill] = timeTakeover(deployment) / 1e9;
+				seconds[kill] = deployment.timeTakeover();
 			}
 			Spread spread = Spread.of(seconds);
 			rows.add(String.format(Locale.ROOT, "| %,d | %.2f s | %.2f s |", backlog, spread.median(), spread.max()));
@@ -125,13 +125,6 @@ final class ReplicaComparison {
 				.readings();
 		}
 		deployment.awaitAlarms();
-	}
-
-	private static long timeTakeover(Deployment deployment) throws Exception {
-		deployment.startSuccessor().kill();
-		long alarm = deployment.alarm();
-		Await.until("the takeover", () -> deployment.application().isAliveAnd(deployment.handledAt(alarm) != null));
-		return Objects.requireNonNull(deployment.handledAt(alarm)) - alarm;
 	}
 
 	private void watchGrowth(Deployment deployment) throws Exception {

@@ -7,13 +7,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 
 import io.gobridge.mqtt.benchmarks.RateRounds.Target;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+
+import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
  * Compares an application that keeps many handled messages with one that keeps none, and
@@ -138,11 +139,24 @@ final class RetentionComparison {
 		add("Start, s", deployment, (application.startedAt() - application.startingAt()) / 1e9);
 		deployment.awaitRows(Ingest.BATCH, Track.TIMEOUT);
 		add("Heap, MiB", deployment, application.ask("heap") / 1024.0 / 1024);
-		deployment.startSuccessor().kill();
-		long alarm = deployment.alarm();
-		Await.until("the takeover", () -> deployment.application().isAliveAnd(deployment.handledAt(alarm) != null));
-		add("Takeover after a kill, s", deployment,
-				(Objects.requireNonNull(deployment.handledAt(alarm)) - alarm) / 1e9);
+		add("Takeover after a kill, s", deployment, deployment.timeTakeover());
+		if (deployment.setup().isReplicated()) {
+			add("Recovery from a failover, s", deployment, timeRecovery(deployment));
+		}
+	}
+
+	/** Takes back renewals of the lease, as a failover that loses commits does. */
+	private static double timeRecovery(Deployment deployment) throws Exception {
+		JdbcTemplate sql = PostgreSql.sql(deployment.table().url());
+		Long tenure = sql.queryForObject("select lease_number from gobridge_session_lease", Long.class);
+		// The lower half of the counter has the renewals. The last may be unconfirmed.
+		Await.until("two renewals",
+				() -> sql.update("update gobridge_session_lease set beat = beat - 2 where beat % 4294967296 >= 2") == 1);
+		double seconds = deployment.timeAlarm();
+		if (sql.queryForList("select 1 from gobridge_session_lease where lease_number > ?", tenure).isEmpty()) {
+			throw new IllegalStateException("The leader has not recovered in a new tenure");
+		}
+		return seconds;
 	}
 
 	private static double secondsSince(long start) {
