@@ -58,8 +58,6 @@ final class KeyClaim {
 	/** Inserts the keys in the calling thread's transaction. */
 	List<Verdict> make(List<StoredKey> keys) {
 		ApplicationTransaction transaction = this.table.transaction();
-		// The plain keys come first, since a device's copy may follow in the same batch.
-		this.table.insertPlain(keys, this.expiresAt);
 		Map<byte[], StoredKey> first = new TreeMap<>(Arrays::compareUnsigned);
 		keys.forEach((key) -> first.putIfAbsent(key.value(), key));
 		List<StoredKey> distinct = List.copyOf(first.values());
@@ -127,7 +125,6 @@ final class KeyClaim {
 		if (this.table.insert(List.of(second), this.id, this.expiresAt) == 0) {
 			return Verdict.DUPLICATE;
 		}
-		this.table.insertPlain(List.of(second), this.expiresAt);
 		this.written.add(second.value());
 		return Verdict.NEW;
 	}

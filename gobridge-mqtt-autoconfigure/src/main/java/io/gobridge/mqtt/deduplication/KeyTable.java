@@ -2,13 +2,14 @@ package io.gobridge.mqtt.deduplication;
 
 import java.nio.ByteBuffer;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -56,6 +57,12 @@ final class KeyTable {
 
 	private static final String SKIP_KNOWN = " ON CONFLICT (KEY_DIGEST) DO NOTHING";
 
+	private static final String INSERT_ARRAYS = "INSERT" + INTO + "SELECT K, P, ?, ? FROM UNNEST(?, ?) AS BATCH (K, P)";
+
+	/** Two inserts in one request. Counting the rows of the first makes it run first. */
+	private static final String INSERT_AFTER_PLAIN = "WITH PLAIN AS (" + INSERT_ARRAYS + SKIP_KNOWN + " RETURNING 1) "
+			+ INSERT_ARRAYS + ", (SELECT COUNT(*) FROM PLAIN) AS DONE";
+
 	private static final String COLUMNS = "SELECT KEY_DIGEST, PAYLOAD_DIGEST, CLAIM FROM GOBRIDGE_MESSAGE_KEY WHERE ";
 
 	/**
@@ -98,12 +105,19 @@ final class KeyTable {
 	 * Inserts the keys that are not in the table yet. Blocks while another open
 	 * transaction has inserted one of the keys. Also sets the transaction's idle timeout,
 	 * since the insert takes locks.
+	 * <p>
+	 * The plain keys of replayed messages are inserted first, since a device's copy may
+	 * follow in the same batch. They are not counted, and their claim is final at once.
 	 * @param keys distinct, and sorted so that two batches cannot deadlock
 	 * @return how many were inserted
 	 */
 	int insert(List<StoredKey> keys, long claim, long expiresAt) {
 		PendingIdleTimeout idleTimeout = OpenTransaction.currentIdleTimeout();
 		BulkWrite bulkWrite = this.schema.database().tables().bulkWrite();
+		List<StoredKey> plain = (bulkWrite != BulkWrite.ARRAYS) ? plainKeys(keys) : List.of();
+		if (!plain.isEmpty()) {
+			insert(plain, KeyClaims.newFinal(), expiresAt);
+		}
 		IdleTimeout sql = this.schema.database().transactions().idleTimeout();
 		String condition = (sql != null && bulkWrite == BulkWrite.ARRAYS) ? sql.condition() : null;
 		Integer inserted = (condition == null) ? null : idleTimeout
@@ -122,24 +136,13 @@ final class KeyTable {
 		};
 	}
 
-	/**
-	 * Inserts the plain keys of those messages that are replayed, unless they are known.
-	 * Their claim is final at once, since the keys of the replay decide about a retry.
-	 */
-	void insertPlain(List<StoredKey> keys, long expiresAt) {
-		Map<byte[], StoredKey> distinct = new TreeMap<>(Arrays::compareUnsigned);
-		for (StoredKey key : keys) {
-			if (key.plain() != null) {
-				distinct.putIfAbsent(key.plain().value(), key.plain());
-			}
-		}
-		if (!distinct.isEmpty()) {
-			insert(List.copyOf(distinct.values()), KeyClaims.newFinal(), expiresAt);
-		}
+	/** The plain keys of those messages that are replayed. */
+	private static List<StoredKey> plainKeys(List<StoredKey> keys) {
+		return keys.stream().map(StoredKey::plain).filter(Objects::nonNull).sorted(StoredKey.ORDER).toList();
 	}
 
 	private int insertUnlessKnown(List<StoredKey> keys, long claim, long expiresAt, String where) {
-		if (keys.size() != 1) {
+		if (keys.size() != 1 || keys.getFirst().plain() != null) {
 			return insertArrays(keys, claim, expiresAt, where);
 		}
 		String row = where.isEmpty() ? "VALUES " + ROW : "SELECT ?, ?, ?, ?" + where;
@@ -150,17 +153,25 @@ final class KeyTable {
 	 * Passes the keys as arrays, so that one prepared statement serves every batch size.
 	 */
 	private int insertArrays(List<StoredKey> keys, long claim, long expiresAt, String where) {
-		return this.jdbc.update(
-				"INSERT" + INTO + "SELECT K, P, ?, ? FROM UNNEST(?, ?) AS BATCH (K, P)" + where + SKIP_KNOWN,
+		List<StoredKey> plain = plainKeys(keys);
+		return this.jdbc.update((plain.isEmpty() ? INSERT_ARRAYS : INSERT_AFTER_PLAIN) + where + SKIP_KNOWN,
 				(statement) -> {
-					Connection connection = statement.getConnection();
-					statement.setLong(1, claim);
-					statement.setLong(2, expiresAt);
-					statement.setArray(3, connection.createArrayOf("bytea",
-							keys.stream().map(StoredKey::value).toArray(byte[][]::new)));
-					statement.setArray(4, connection.createArrayOf("bytea",
-							keys.stream().map(StoredKey::payload).toArray(byte[][]::new)));
+					int before = plain.isEmpty() ? 0 : bind(statement, 0, plain, KeyClaims.newFinal(), expiresAt);
+					bind(statement, before, keys, claim, expiresAt);
 				});
+	}
+
+	/** Sets the parameters of one {@link #INSERT_ARRAYS}, and returns the last index. */
+	private static int bind(PreparedStatement statement, int before, List<StoredKey> keys, long claim, long expiresAt)
+			throws SQLException {
+		Connection connection = statement.getConnection();
+		statement.setLong(before + 1, claim);
+		statement.setLong(before + 2, expiresAt);
+		statement.setArray(before + 3,
+				connection.createArrayOf("bytea", keys.stream().map(StoredKey::value).toArray(byte[][]::new)));
+		statement.setArray(before + 4,
+				connection.createArrayOf("bytea", keys.stream().map(StoredKey::payload).toArray(byte[][]::new)));
+		return before + 4;
 	}
 
 	private int insertOne(StoredKey key, long claim, long expiresAt) {

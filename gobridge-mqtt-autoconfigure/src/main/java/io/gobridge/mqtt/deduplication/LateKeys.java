@@ -2,8 +2,6 @@ package io.gobridge.mqtt.deduplication;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -57,7 +55,7 @@ record LateKeys(KeyTable table, List<StoredKey> keys, List<Verdict> verdicts) {
 		List<StoredKey> fresh = IntStream.range(0, used)
 			.filter((i) -> this.verdicts.get(i) == Verdict.NEW)
 			.mapToObj(this.keys::get)
-			.sorted(Comparator.comparing(StoredKey::value, Arrays::compareUnsigned))
+			.sorted(StoredKey.ORDER)
 			.toList();
 		if (fresh.isEmpty()) {
 			this.table.awaitStandbyFor(this.keys.get(0));
@@ -67,7 +65,6 @@ record LateKeys(KeyTable table, List<StoredKey> keys, List<Verdict> verdicts) {
 		}
 		else {
 			this.table.census().strays().sample(TransactionTracker.current(), fresh.get(0).value(), expiresAt);
-			this.table.insertPlain(fresh, expiresAt);
 		}
 	}
 

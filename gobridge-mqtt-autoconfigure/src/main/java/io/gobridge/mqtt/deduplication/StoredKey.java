@@ -2,6 +2,7 @@ package io.gobridge.mqtt.deduplication;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Map;
 
 import io.gobridge.mqtt.route.DeduplicationKeys;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * @param plain the {@linkplain MessageKeys.Key#plain() plain key} of a replayed message
  */
 record StoredKey(byte[] value, byte[] payload, DeduplicationKeys kind, boolean ambiguous, @Nullable StoredKey plain) {
+
+	/** The order in which keys are inserted, so that two batches cannot deadlock. */
+	static final Comparator<StoredKey> ORDER = Comparator.comparing(StoredKey::value, Arrays::compareUnsigned);
 
 	/**
 	 * Whether the rows have this key with this payload, either in the key's own row or in
