@@ -236,7 +236,9 @@ final class Deployment implements AutoCloseable {
 		return (Objects.requireNonNull(handledAt(alarm)) - alarm) / 1e9;
 	}
 
-	/** Kills the application, and returns the seconds until a standby handles an alarm. */
+	/**
+	 * Kills the application, and returns the seconds until a standby handles an alarm.
+	 */
 	double timeTakeover() throws Exception {
 		startSuccessor().kill();
 		return timeAlarm();

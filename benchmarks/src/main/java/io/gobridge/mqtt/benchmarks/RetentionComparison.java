@@ -150,8 +150,8 @@ final class RetentionComparison {
 		JdbcTemplate sql = PostgreSql.sql(deployment.table().url());
 		Long tenure = sql.queryForObject("select lease_number from gobridge_session_lease", Long.class);
 		// The lower half of the counter has the renewals. The last may be unconfirmed.
-		Await.until("two renewals",
-				() -> sql.update("update gobridge_session_lease set beat = beat - 2 where beat % 4294967296 >= 2") == 1);
+		Await.until("two renewals", () -> sql
+			.update("update gobridge_session_lease set beat = beat - 2 where beat % 4294967296 >= 2") == 1);
 		double seconds = deployment.timeAlarm();
 		if (sql.queryForList("select 1 from gobridge_session_lease where lease_number > ?", tenure).isEmpty()) {
 			throw new IllegalStateException("The leader has not recovered in a new tenure");

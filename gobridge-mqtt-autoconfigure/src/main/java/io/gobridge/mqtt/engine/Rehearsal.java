@@ -68,7 +68,8 @@ final class Rehearsal {
 			.build();
 		RouterSettings router = used.router();
 		RouterSettings.Inbox inbox = new RouterSettings.Inbox(true, INBOX_BYTES, false, router.inbox().minQos(),
-				router.inbox().isolateFailures()).withRetention(router.inbox().retention());
+				router.inbox().isolateFailures())
+			.withRetention(router.inbox().retention());
 		return new InternalSettings(used, session).inbox(inbox)
 			.stores(new StoreSettings(directory, used.stores().ledger(), List.of(), UnknownHistory.FAIL,
 					DeadLetterStorage.NONE, used.stores().deadLetterTopic(), 1, null))

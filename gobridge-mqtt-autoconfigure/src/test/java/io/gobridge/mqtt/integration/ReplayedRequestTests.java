@@ -56,7 +56,8 @@ import static org.awaitility.Awaitility.await;
 @SuppressWarnings("removal")
 class ReplayedRequestTests {
 
-	private static final List<String> RESPONDERS = List.of("value", "sendTo", "future", "batch", "flow", "paho", "byHand", "durably");
+	private static final List<String> RESPONDERS = List.of("value", "sendTo", "future", "batch", "flow", "paho",
+			"byHand", "durably");
 
 	@Test
 	void noResponderAnswersOrFails(@TempDir Path directory, CapturedOutput log) {
@@ -73,7 +74,8 @@ class ReplayedRequestTests {
 		try (MosquittoBroker broker = MosquittoBroker.run();
 				TestClient caller = TestClient.connect(broker.port());
 				RunningApplication running = TestApplication.of(TestApplication.Starter.class, Responders.class)
-					.mqtt("client-id=responder", "url=" + broker.url(), "store.path=" + directory)
+					.mqtt("client-id=responder", "url=" + broker.url(), "store.path=" + directory,
+							"publish.outbox.store=embedded")
 					.start()
 					.awaitActive()) {
 			caller.subscribe("out/#", 1);
@@ -88,8 +90,8 @@ class ReplayedRequestTests {
 				.extracting((each) -> each.topic() + " " + each.payload()
 						+ each.publish().getResponseTopic().map((topic) -> " for " + topic).orElse(""))
 				.containsExactly("out/answer live", "out/answer live", "out/answer live", "out/answer live",
-						"out/answer live", "out/answer live", "out/answer live", "out/answer/durably live", "out/next replayed", "out/next live for out/answer",
-						"out/other no request");
+						"out/answer live", "out/answer live", "out/answer live", "out/answer/durably live",
+						"out/next replayed", "out/next live for out/answer", "out/other no request");
 			assertThat(log.getAll().substring(started)).doesNotContain("WARN", "ERROR");
 			assertThat(broker.log()).doesNotContain("$gobridge");
 		}
@@ -145,7 +147,9 @@ class ReplayedRequestTests {
 
 		@MqttRoute(topic = "durably")
 		void durably(String request, MqttDelivery delivery) {
-			this.mqtt.publishDurably(delivery.responseTopic() + "/durably", request, PublishOptions.builder().build()).published().join();
+			this.mqtt.publishDurably(delivery.responseTopic() + "/durably", request, PublishOptions.builder().build())
+				.published()
+				.join();
 		}
 
 		@Bean

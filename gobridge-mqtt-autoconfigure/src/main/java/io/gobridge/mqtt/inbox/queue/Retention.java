@@ -57,8 +57,8 @@ public final class Retention {
 	 * @param ago tells the arrival time of a message of an age
 	 * @param rewritten runs when segments were replaced or removed
 	 */
-	public Retention(InboxLog<InboxQueue> log, QueueTable queues, @Nullable Duration period, Function<Duration, Instant> ago,
-			Runnable rewritten) {
+	public Retention(InboxLog<InboxQueue> log, QueueTable queues, @Nullable Duration period,
+			Function<Duration, Instant> ago, Runnable rewritten) {
 		this.log = log;
 		this.queues = queues;
 		this.kept = queues.kept();

@@ -185,10 +185,11 @@ public final class InboxRouting {
 		this.enabled = enabled;
 		this.backlogCheck = new BacklogCheck(context);
 		this.holdPool = settings.memory().heldKeys().newShare();
-		this.inbox = Inbox.open(new InboxSettings(settings.session(), directory, settings.inbox().maxSize(),
-				settings.routeWindow(), settings.memory().routeWindows(), settings.memory()::frameLimit,
-				(time) -> LockSupport.parkNanos(context.clock().realTime(time).toNanos()), failover,
-				context.statistics()::damaged, enabled ? settings.inbox().retention() : null, this.clock::ago),
+		this.inbox = Inbox.open(
+				new InboxSettings(settings.session(), directory, settings.inbox().maxSize(), settings.routeWindow(),
+						settings.memory().routeWindows(), settings.memory()::frameLimit,
+						(time) -> LockSupport.parkNanos(context.clock().realTime(time).toNanos()), failover,
+						context.statistics()::damaged, enabled ? settings.inbox().retention() : null, this.clock::ago),
 				executor, context.loop(), context.ports().degradations(), this::changed);
 		for (RouteHistory.Period period : this.inbox.history().periods()) {
 			for (String filter : period.filters()) {
