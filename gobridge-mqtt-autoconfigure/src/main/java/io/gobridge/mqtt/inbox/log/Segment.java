@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -93,7 +92,9 @@ public final class Segment<O extends RecordOwner> {
 	}
 
 	static Path path(Path directory, long first) {
-		return directory.resolve(String.format(Locale.ROOT, "%019d%s", first, SUFFIX));
+		// A formatter is slow in a cold JVM, and a takeover names each segment.
+		String number = Long.toString(first);
+		return directory.resolve("0".repeat(19 - number.length()) + number + SUFFIX);
 	}
 
 	public long length() {
