@@ -88,17 +88,12 @@ final class RetentionComparison {
 	private void compareReplay(Deployment deployment, int messages) throws Exception {
 		Endpoints endpoints = new Endpoints(deployment.application().ask("port"));
 		Instant from = Instant.now();
-		endpoints.post(ROUTE + "pause", "{}");
-		Traffic.start(List.of(deployment), FLEET, 20_000, 1, messages).await();
-		deployment.awaitAlarms();
-		long start = System.nanoTime();
-		long rows = deployment.stored() + messages;
-		endpoints.post(ROUTE + "resume", "{}");
-		double backlog = secondsUntil(deployment, rows, start);
+		double before = timeBacklog(deployment, endpoints, 1, messages);
 		deployment.table().verify(messages);
 		deployment.table().clearReadings();
 
-		start = System.nanoTime();
+		long rows = deployment.stored();
+		long start = System.nanoTime();
 		JsonNode counted = JsonMapper.shared()
 			.readTree(endpoints.post(ROUTE + "replay", "{\"from\": \"" + from + "\"}"));
 		add("Count of the replay, s", deployment, secondsSince(start));
@@ -106,9 +101,8 @@ final class RetentionComparison {
 		endpoints.post(ROUTE + "replay",
 				"{\"from\": \"" + from + "\", \"confirm\": " + counted.required("confirm") + "}");
 		double replay = secondsUntil(deployment, rows + messages, start);
-		deployment.table().verifyAndClear(messages);
-		add("Replay, rows a second", deployment, messages / replay);
-		add("Replay against a backlog, %", deployment, 100 * backlog / replay);
+		deployment.table().verify(messages);
+		deployment.table().clearReadings();
 		Await.until("the end of the replay",
 				() -> JsonMapper.shared()
 					.readTree(endpoints.send("GET /actuator/mqtt/default"))
@@ -116,11 +110,30 @@ final class RetentionComparison {
 					.valueStream()
 					.noneMatch((operation) -> operation.path("state").asString().equals("RUNNING")));
 
+		// Inserts slow down as the table of keys grows, so a backlog runs on either side.
+		double after = timeBacklog(deployment, endpoints, messages + 1, messages);
+		deployment.awaitStored(messages + 1, messages);
+		deployment.table().clear();
+		add("Replay, rows a second", deployment, messages / replay);
+		add("Replay against a backlog, %", deployment, 100 * (before + after) / 2 / replay);
+		add("Replay against the backlog before it, %", deployment, 100 * before / replay);
+
 		start = System.nanoTime();
 		JsonNode whole = JsonMapper.shared()
 			.readTree(endpoints.post(ROUTE + "replay", "{\"from\": \"" + Instant.EPOCH + "\"}"));
 		add("Count of all kept messages, s", deployment, secondsSince(start));
 		add("Kept messages", deployment, whole.required("count").asDouble());
+	}
+
+	private static double timeBacklog(Deployment deployment, Endpoints endpoints, long firstId, int messages)
+			throws Exception {
+		endpoints.post(ROUTE + "pause", "{}");
+		Traffic.start(List.of(deployment), FLEET, 40_000, firstId, messages).await();
+		deployment.awaitAlarms();
+		long start = System.nanoTime();
+		long rows = deployment.stored() + messages;
+		endpoints.post(ROUTE + "resume", "{}");
+		return secondsUntil(deployment, rows, start);
 	}
 
 	private static double secondsUntil(Deployment deployment, long rows, long start) throws TimeoutException {
