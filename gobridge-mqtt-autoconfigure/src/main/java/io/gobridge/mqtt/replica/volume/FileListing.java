@@ -111,7 +111,7 @@ final class FileListing {
 					"Nothing was changed. Run the version that wrote it or a later one.", null);
 		}
 		for (int count = fields.readInt(); count > 0; count--) {
-			this.files.put(fields.readText(), new StoredFile(fields.readLong(), StoredFile.UNKNOWN));
+			this.files.put(fields.readText(), new StoredFile(fields.readLong()));
 		}
 	}
 
@@ -132,7 +132,7 @@ final class FileListing {
 	}
 
 	StoredFile create(String name) {
-		StoredFile file = new StoredFile(++this.lastNumber, 0);
+		StoredFile file = new StoredFile(++this.lastNumber);
 		put(name, file);
 		return file;
 	}

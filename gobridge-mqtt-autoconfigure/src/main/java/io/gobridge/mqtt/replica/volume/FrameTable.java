@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.replica.StatementRunner;
@@ -64,16 +65,16 @@ final class FrameTable extends FencedTable {
 
 	private static final String OF_FILE = " FROM GOBRIDGE_INBOX WHERE INBOX_ID = ? AND FILE_ID = ? ";
 
-	private static final String SIZE = "SELECT START_AT + OCTET_LENGTH(CONTENT) AS END_AT" + OF_FILE
-			+ "ORDER BY START_AT DESC LIMIT 1";
+	private static final String OF_LISTED = " FROM GOBRIDGE_INBOX WHERE INBOX_ID = ? AND FILE_ID = LISTED.ID ";
 
 	/**
-	 * Reads the size of a file and its first 2 KiB, which cover a file header and most
-	 * checkpoint files.
+	 * Reads the size of each listed file and its first 2 KiB, which cover a file header
+	 * and most checkpoint files. The order names the whole primary key, or MySQL would
+	 * sort all rows of each file.
 	 */
-	private static final String HEAD = "(SELECT FILE_ID, START_AT + OCTET_LENGTH(CONTENT) AS END_AT, "
-			+ "(SELECT SUBSTRING(CONTENT, 1, 2048)" + OF_FILE + "AND START_AT = 0) AS HEAD" + OF_FILE
-			+ "ORDER BY START_AT DESC LIMIT 1)";
+	private static final String HEADS = "SELECT LISTED.ID, (SELECT START_AT + OCTET_LENGTH(CONTENT)" + OF_LISTED
+			+ "ORDER BY INBOX_ID DESC, FILE_ID DESC, START_AT DESC LIMIT 1) AS END_AT, "
+			+ "(SELECT SUBSTRING(CONTENT, 1, 2048)" + OF_LISTED + "AND START_AT = 0) AS HEAD FROM (%s) AS LISTED";
 
 	private static final String ROW_AT = "SELECT START_AT" + OF_FILE
 			+ "AND START_AT <= ? ORDER BY START_AT DESC LIMIT 1";
@@ -237,16 +238,13 @@ final class FrameTable extends FencedTable {
 		return !query(HAD_LISTING, (row) -> true, this.inbox, this.inbox).isEmpty();
 	}
 
-	long size(long file) throws IOException {
-		return query(SIZE, (row) -> row.getLong(1), this.inbox, file).stream().findFirst().orElse(0L);
-	}
-
-	/** Reads the size and the first bytes of those files that have rows. */
+	/** Reads the size and the first bytes of each file. A file without rows is empty. */
 	List<Head> heads(List<Long> files) throws IOException {
-		String query = String.join(" UNION ALL ", Collections.nCopies(files.size(), HEAD));
-		Object[] arguments = files.stream().flatMap((file) -> Stream.of(this.inbox, file, this.inbox, file)).toArray();
-		return query(query, (row) -> new Head(row.getLong(1), row.getLong(2),
-				Objects.requireNonNullElse(row.getBytes(3), new byte[0])), arguments);
+		String listed = files.stream()
+			.map((file) -> "SELECT " + file + " AS ID")
+			.collect(Collectors.joining(" UNION ALL "));
+		return query(HEADS.formatted(listed), (row) -> new Head(row.getLong(1), row.getLong(2),
+				Objects.requireNonNullElse(row.getBytes(3), new byte[0])), this.inbox, this.inbox);
 	}
 
 	/**

@@ -142,13 +142,7 @@ public final class InboxVolume {
 		return result;
 	}
 
-	long size(StoredFile file) throws IOException {
-		if (this.lock.get(() -> file.size) == StoredFile.UNKNOWN) {
-			exclusively(() -> {
-				long size = this.table.size(file.number);
-				this.lock.run(() -> file.size = size);
-			});
-		}
+	long size(StoredFile file) {
 		return this.lock.get(() -> file.size);
 	}
 
@@ -169,7 +163,7 @@ public final class InboxVolume {
 
 	/**
 	 * Writes bytes to a file's buffer in memory. This may first read from the database,
-	 * unless the bytes are appended to a file whose size is known.
+	 * unless the bytes are appended.
 	 */
 	void write(StoredFile file, long at, byte[] bytes) throws IOException {
 		this.lease.checkTenure();

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Caches what an inbox reads while it opens. That shortens a takeover, and with it the
@@ -47,10 +48,8 @@ final class OpeningReads {
 		}
 	}
 
-	/** Returns {@link StoredFile#UNKNOWN} for a file without rows. */
 	long size(long file) {
-		FrameTable.Head head = this.heads.get(file);
-		return (head != null) ? head.size() : StoredFile.UNKNOWN;
+		return Objects.requireNonNull(this.heads.get(file)).size();
 	}
 
 	FrameTable.Row read(long file, long from, long to) throws IOException {

@@ -12,18 +12,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoredFile {
 
-	static final long UNKNOWN = -1;
-
 	/**
 	 * The {@code FILE_ID} of the file's rows. Replacing the content assigns a new number,
 	 * since rows never change.
 	 */
 	long number;
 
-	/**
-	 * The size including the unstored bytes, or {@link #UNKNOWN} until the size of an
-	 * existing file has been read from the database.
-	 */
+	/** The size including the unstored bytes. */
 	long size;
 
 	/**
@@ -43,9 +38,8 @@ final class StoredFile {
 
 	private int unstoredBytes;
 
-	StoredFile(long number, long size) {
+	StoredFile(long number) {
 		this.number = number;
-		this.size = size;
 	}
 
 	void append(byte[] bytes) {

@@ -24,6 +24,8 @@ class OpeningReadsTests {
 
 	private static final int FILES = 260;
 
+	private static final int EMPTY_FILES = 10;
+
 	private static final int STEP = 64 << 10;
 
 	@ParameterizedTest
@@ -37,6 +39,9 @@ class OpeningReadsTests {
 		for (int file = 0; file < FILES; file++) {
 			Files.writeString(first.directory().resolve("file-" + file), "content " + file);
 		}
+		for (int file = 0; file < EMPTY_FILES; file++) {
+			Files.createFile(first.directory().resolve("empty-" + file));
+		}
 		first.writeBack();
 
 		AtomicInteger halves = new AtomicInteger();
@@ -44,6 +49,9 @@ class OpeningReadsTests {
 		Path directory = inbox.takeOver().directory();
 		for (int file = 0; file < FILES; file++) {
 			assertThat(Files.readString(directory.resolve("file-" + file))).isEqualTo("content " + file);
+		}
+		for (int file = 0; file < EMPTY_FILES; file++) {
+			assertThat(Files.readAllBytes(directory.resolve("empty-" + file))).isEmpty();
 		}
 		for (int scan = 0; scan < 2; scan++) {
 			try (InputStream bytes = Files.newInputStream(directory.resolve("large"))) {
