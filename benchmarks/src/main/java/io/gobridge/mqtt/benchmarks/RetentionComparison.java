@@ -53,7 +53,7 @@ final class RetentionComparison {
 		List<String> rows = new ArrayList<>();
 		this.figures.forEach((name, values) -> {
 			Spread spread = Spread.of(values.stream().mapToDouble(Double::doubleValue).toArray());
-			rows.add(String.format(Locale.ROOT, "| %s | %,.2f | %,.2f–%,.2f |", name, spread.median(), spread.min(),
+			rows.add(String.format(Locale.ROOT, "| %s | %,.3f | %,.3f–%,.3f |", name, spread.median(), spread.min(),
 					spread.max()));
 		});
 		this.testbed.printTable("Retention", "Measure | Client | Median | Range", rows);

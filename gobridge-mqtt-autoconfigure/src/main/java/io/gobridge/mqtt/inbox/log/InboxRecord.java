@@ -56,7 +56,8 @@ public record InboxRecord<O extends RecordOwner>(long sequence, long receivedAt,
 	/** The owners that have not finished this record. */
 	public List<O> unfinishedOwners() {
 		List<O> unfinished = new ArrayList<>(this.owners.size());
-		for (O owner : this.owners) {
+		for (int i = 0; i < this.owners.size(); i++) {
+			O owner = this.owners.get(i);
 			if (owner.isUnfinished(this.sequence)) {
 				unfinished.add(owner);
 			}
