@@ -114,8 +114,8 @@ public final class Retention {
 		if (first == null && this.period == 0) {
 			dropBefore(OwnerTable.KEEPS_NONE);
 		}
-		if (first != null && !isReplayed(first) && Math.max(first.earliest(), this.kept.expiredBefore) < cutoff
-				- Math.max(SHORTEST_GRACE, this.period / GRACE)) {
+		long overdue = cutoff - Math.max(SHORTEST_GRACE, this.period / GRACE);
+		if (first != null && Math.max(first.earliest(), this.kept.expiredBefore) < overdue && !isReplayed(first)) {
 			this.kept.expiredBefore = cutoff;
 			rewrite(first);
 			return true;

@@ -2,10 +2,12 @@ package io.gobridge.mqtt.route.key;
 
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.List;
 
 import org.jspecify.annotations.Nullable;
+
+import org.springframework.util.function.ThrowingSupplier;
 
 import io.gobridge.mqtt.message.Replayable;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
@@ -67,6 +69,10 @@ public interface MessageKeys {
 		/** The number of the stored format of a replay's keys. */
 		private static final byte REPLAY_FORM = 4;
 
+		/** One for each thread, since creating it takes as long as digesting a key. */
+		private static final ThreadLocal<MessageDigest> SHA_256 = ThreadLocal
+			.withInitial(ThrowingSupplier.of(() -> MessageDigest.getInstance("SHA-256")));
+
 		/** Creates the key of a message that is not being replayed. */
 		public Key(byte[] value, byte[] payload, int series, String text, List<Alias> aliases) {
 			this(value, payload, series, text, aliases, null);
@@ -83,9 +89,9 @@ public interface MessageKeys {
 				return this;
 			}
 			byte[] mark = ByteBuffer.allocate(1 + Long.BYTES).put(REPLAY_FORM).putLong(replay).array();
-			List<Alias> marked = this.aliases.stream()
-				.map((alias) -> new Alias(digest(mark, alias.value), alias.series, alias.text, alias.ambiguous))
-				.toList();
+			List<Alias> marked = new ArrayList<>(this.aliases);
+			marked
+				.replaceAll((alias) -> new Alias(digest(mark, alias.value), alias.series, alias.text, alias.ambiguous));
 			return new Key(digest(mark, this.value), this.payload, this.series, this.text, marked, this);
 		}
 
@@ -97,17 +103,14 @@ public interface MessageKeys {
 		 * @return 32 bytes
 		 */
 		public static byte[] digest(byte[]... fields) {
-			try {
-				MessageDigest digest = MessageDigest.getInstance("SHA-256");
-				for (byte[] field : fields) {
-					digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(field.length).array());
-					digest.update(field);
-				}
-				return digest.digest();
+			MessageDigest digest = SHA_256.get();
+			// An error may have ended the last call midway.
+			digest.reset();
+			for (byte[] field : fields) {
+				digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(field.length).array());
+				digest.update(field);
 			}
-			catch (NoSuchAlgorithmException ex) {
-				throw new IllegalStateException(ex);
-			}
+			return digest.digest();
 		}
 
 	}
