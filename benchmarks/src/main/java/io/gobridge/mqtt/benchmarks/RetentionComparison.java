@@ -71,16 +71,16 @@ final class RetentionComparison {
 				deployment.table().verifyAndClear(part);
 			}
 		}
+		for (int round = 0; round < this.testbed.options().kills(); round++) {
+			for (Deployment deployment : all) {
+				restart(deployment);
+			}
+		}
 		this.rounds.compare(title, "Rows",
 				all.stream().<Track>map((deployment) -> new StoringTrack(deployment, Ingest.BATCH)).toList());
 		for (Deployment deployment : all) {
 			for (int round = 0; deployment.setup().keeps() && round < this.testbed.options().common().runs(); round++) {
 				compareReplay(deployment, part);
-			}
-		}
-		for (int round = 0; round < this.testbed.options().kills(); round++) {
-			for (Deployment deployment : all) {
-				restart(deployment);
 			}
 		}
 	}
