@@ -11,7 +11,7 @@ const SPAN = 30_000;
 /** The time from which rows are spoiled, or null. */
 let from = null;
 
-/** The answer to a stored replay whose rows are not deleted yet, or null. */
+/** The answer to a stored replay whose route is not resumed yet, or null. */
 let stored = null;
 
 let busy = false;
@@ -42,12 +42,14 @@ async function storeReplay() {
 /** Deletes only the rows that the stored replay brings back. */
 async function replay() {
 	stored ??= await storeReplay();
-	if (stored.oldestKept) {
+	// A resume that seems to fail may have taken effect, and a second deletion would then lose replayed rows.
+	if (stored.oldestKept && !stored.deleted) {
 		await send("DELETE", `spoiled-rows?from=${stored.beforeOldestKept ? stored.oldestKept : from}`);
+		stored.deleted = true;
 	}
+	await send("POST", `${ROUTE}/resume`);
 	const messages = count(stored.count);
 	from = stored = null;
-	await send("POST", `${ROUTE}/resume`);
 	return `The spoiled rows are deleted, and the route handles ${messages} messages again.`;
 }
 

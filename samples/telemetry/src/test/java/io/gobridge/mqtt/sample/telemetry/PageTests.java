@@ -120,9 +120,22 @@ class PageTests {
 		page.awaitText("#replay-notice", "HTTP 409");
 		assertThat(jdbc.sql(values).query(Double.class).list()).containsExactly(0.5);
 
+		// The resume takes effect, but its answer is lost.
+		this.browser.executeScript("""
+				const real = window.fetch;
+				window.fetch = (path, options) => {
+					if (!String(path).endsWith("/resume")) {
+						return real(path, options);
+					}
+					window.fetch = real;
+					return real(path, options).then(() => new Response("{}", { status: 502 }));
+				};""");
+		page.press(".buttons", "", "Replay the spoiled rows");
+		page.awaitText("#replay-notice", "HTTP 502");
+		page.awaitText(tile, "500.0");
+
 		page.press(".buttons", "", "Replay the spoiled rows");
 		page.awaitText("#replay-notice", "messages again");
-		page.awaitText(tile, "500.0");
 		assertThat(jdbc.sql(values).query(Double.class).list()).containsExactly(500.0);
 	}
 
