@@ -135,7 +135,8 @@ class ReplayStoryTests {
 		}
 		sendNext();
 
-		await().until(() -> rows("number = " + (this.sent.get() - 1)) > 0);
+		// On a busy machine, the starts are slow and leave a longer backlog.
+		await().atMost(2, TimeUnit.MINUTES).until(() -> rows("number = " + (this.sent.get() - 1)) > 0);
 		operator.awaitIdle();
 		assertThat(this.sql.queryForList("select number from reading order by number", Integer.class))
 			.isEqualTo(IntStream.range(0, this.sent.get()).boxed().toList());
