@@ -275,6 +275,9 @@ class IgnoredPublishTests {
 			this.uplink.hold(TcpTap.Direction.TO_CLIENT);
 			send(route + "/a", 3);
 			await().until(() -> this.handlers.calls.size() == 3);
+			// An acknowledgement after the cut would be stale, so its message would come
+			// again.
+			await().until(() -> !route.equals("manual") || this.handlers.acknowledged.get() == 3);
 			this.link.cutAll();
 			this.device.publish(route + "/a", 1, "last");
 			await().until(() -> this.handlers.calls.contains("last"));
@@ -375,6 +378,8 @@ class IgnoredPublishTests {
 
 		final Queue<String> calls = new ConcurrentLinkedQueue<>();
 
+		final AtomicInteger acknowledged = new AtomicInteger();
+
 		volatile Consumer<String> work = (payload) -> {
 		};
 
@@ -388,6 +393,7 @@ class IgnoredPublishTests {
 		void manual(String payload, Acknowledgment acknowledgment) {
 			plain(payload);
 			acknowledgment.acknowledge();
+			this.acknowledged.incrementAndGet();
 		}
 
 		@MqttRoute(id = "early", topic = "early/+", ackMode = AckMode.MANUAL)
