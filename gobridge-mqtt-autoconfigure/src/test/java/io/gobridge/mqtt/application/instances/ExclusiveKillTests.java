@@ -130,7 +130,10 @@ class ExclusiveKillTests {
 	private void stopAndWake() {
 		Contender stopped = leader();
 		stopped.process.freeze();
+		int earlierConnections = this.tap.connectionCount();
 		awaitNext(stopped, System.currentTimeMillis());
+		// The successor may handle the inbox's backlog before it connects.
+		await().atMost(ExclusiveProcess.PATIENCE).until(() -> this.tap.connectionCount() > earlierConnections);
 		int begun = stopped.begun().size();
 		int connections = this.tap.connectionCount();
 		int changes = stopped.changes();
