@@ -11,8 +11,6 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-import org.jspecify.annotations.Nullable;
-
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.BadSqlGrammarException;
 
@@ -140,27 +138,20 @@ final class JdbcMessageKeys implements MessageKeys {
 	 * message gets, then its aliases.
 	 */
 	private List<StoredKey> candidates(Key key, List<DeduplicationKeys> kinds) {
-		Key unmarked = key.plain();
-		StoredKey plain = (unmarked != null) ? stored(nameOf(unmarked), key, this.kind, null) : null;
 		List<Alias> names = new ArrayList<>();
-		names.add(nameOf(key));
+		names.add(new Alias(key.value(), key.series(), key.text(), false));
 		names.addAll(key.aliases());
+		StoredKey plain = (key.plain() != null) ? candidates(key.plain(), List.of(this.kind)).getFirst() : null;
 		List<StoredKey> candidates = new ArrayList<>();
 		for (Alias name : names) {
-			kinds.forEach((kind) -> candidates.add(stored(name, key, kind, plain)));
+			byte[] digest = Key.digest(this.application, name.value());
+			for (DeduplicationKeys kind : kinds) {
+				byte[] value = (kind == DeduplicationKeys.SORTED)
+						? this.sorted.key(digest, name.series(), KeyNumbers.in(name.text())) : digest;
+				candidates.add(new StoredKey(value, key.payload(), kind, name.ambiguous(), plain));
+			}
 		}
 		return candidates;
-	}
-
-	private static Alias nameOf(Key key) {
-		return new Alias(key.value(), key.series(), key.text(), false);
-	}
-
-	private StoredKey stored(Alias name, Key key, DeduplicationKeys kind, @Nullable StoredKey plain) {
-		byte[] digest = Key.digest(this.application, name.value());
-		byte[] value = (kind == DeduplicationKeys.SORTED)
-				? this.sorted.key(digest, name.series(), KeyNumbers.in(name.text())) : digest;
-		return new StoredKey(value, key.payload(), kind, name.ambiguous(), plain);
 	}
 
 	/**

@@ -56,8 +56,7 @@ public record InboxRecord<O extends RecordOwner>(long sequence, long receivedAt,
 	/** The owners that have not finished this record. */
 	public List<O> unfinishedOwners() {
 		List<O> unfinished = new ArrayList<>(this.owners.size());
-		for (int i = 0; i < this.owners.size(); i++) {
-			O owner = this.owners.get(i);
+		for (O owner : this.owners) {
 			if (owner.isUnfinished(this.sequence)) {
 				unfinished.add(owner);
 			}

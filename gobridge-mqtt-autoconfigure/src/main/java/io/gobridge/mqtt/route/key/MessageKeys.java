@@ -2,7 +2,6 @@ package io.gobridge.mqtt.route.key;
 
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.util.ArrayList;
 import java.util.List;
 
 import org.jspecify.annotations.Nullable;
@@ -89,9 +88,9 @@ public interface MessageKeys {
 				return this;
 			}
 			byte[] mark = ByteBuffer.allocate(1 + Long.BYTES).put(REPLAY_FORM).putLong(replay).array();
-			List<Alias> marked = new ArrayList<>(this.aliases);
-			marked
-				.replaceAll((alias) -> new Alias(digest(mark, alias.value), alias.series, alias.text, alias.ambiguous));
+			List<Alias> marked = this.aliases.stream()
+				.map((alias) -> new Alias(digest(mark, alias.value), alias.series, alias.text, alias.ambiguous))
+				.toList();
 			return new Key(digest(mark, this.value), this.payload, this.series, this.text, marked, this);
 		}
 

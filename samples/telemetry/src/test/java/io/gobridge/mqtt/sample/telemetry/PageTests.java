@@ -107,29 +107,13 @@ class PageTests {
 		assertThat(jdbc.sql(values).query(Double.class).list()).containsExactly(0.5);
 
 		// A refused replay must not cost the rows.
-		this.browser.executeScript("""
-				const real = window.fetch;
-				window.fetch = (path, options) => {
-					if (!options?.body?.includes("confirm")) {
-						return real(path, options);
-					}
-					window.fetch = real;
-					return Promise.resolve(new Response("{}", { status: 409 }));
-				};""");
+		failOnce("confirm", 409, false);
 		page.press(".buttons", "", "Replay the spoiled rows");
 		page.awaitText("#replay-notice", "HTTP 409");
 		assertThat(jdbc.sql(values).query(Double.class).list()).containsExactly(0.5);
 
 		// The resume takes effect, but its answer is lost.
-		this.browser.executeScript("""
-				const real = window.fetch;
-				window.fetch = (path, options) => {
-					if (!String(path).endsWith("/resume")) {
-						return real(path, options);
-					}
-					window.fetch = real;
-					return real(path, options).then(() => new Response("{}", { status: 502 }));
-				};""");
+		failOnce("/resume", 502, true);
 		page.press(".buttons", "", "Replay the spoiled rows");
 		page.awaitText("#replay-notice", "HTTP 502");
 		page.awaitText(tile, "500.0");
@@ -137,6 +121,24 @@ class PageTests {
 		page.press(".buttons", "", "Replay the spoiled rows");
 		page.awaitText("#replay-notice", "messages again");
 		assertThat(jdbc.sql(values).query(Double.class).list()).containsExactly(500.0);
+		page.awaitText(tile, "500.0");
+	}
+
+	/** Answers the page's next request whose path or body has the text with an error. */
+	private void failOnce(String text, int status, boolean takesEffect) {
+		this.browser.executeScript("""
+				const [text, status, takesEffect] = arguments;
+				const real = window.fetch;
+				window.fetch = async (path, options) => {
+					if (!`${path} ${options?.body}`.includes(text)) {
+						return real(path, options);
+					}
+					window.fetch = real;
+					if (takesEffect) {
+						await real(path, options);
+					}
+					return new Response("{}", { status });
+				};""", text, status, takesEffect);
 	}
 
 	@Test
