@@ -110,11 +110,13 @@ class ConsoleSessionsTests {
 			try (ConfigurableApplicationContext application = start(WithDatabase.class, "replicated")) {
 				open(application);
 				// The problem is the same before and after the replica has given up the
-				// lead.
-				for (String text : List.of("0x87", "A replica takes the lead")) {
+				// lead. The reason code already shows while the inbox opens, when nobody
+				// leads.
+				for (String text : List.of("Its user reads", "A replica takes the lead")) {
 					this.page.awaitText("#sessions", text);
 					assertThat(this.page.texts(".problem")).singleElement(STRING)
 						.containsPattern("^Not connected[^.:]*Its user reads .The broker refused the login")
+						.contains("0x87")
 						.doesNotContain("own-connection");
 					assertThat(this.page.text("#verdict")).isEqualTo("Not connected");
 				}
