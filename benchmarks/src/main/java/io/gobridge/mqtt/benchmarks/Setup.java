@@ -88,15 +88,9 @@ record Setup(String name, String client, List<String> properties, boolean raised
 
 	static final Setup HIVEMQ_X8 = HIVEMQ.onEightThreads();
 
-	/**
-	 * Lets a route take enough messages from the inbox for two batches on each of eight
-	 * threads.
-	 */
-	private static final String WINDOW_X8 = "gobridge.mqtt.inbox.route-window=" + 2 * 8 * Ingest.BATCH_SIZE;
+	static final Setup PRESET_X8 = PRESET.onEightThreads();
 
-	static final Setup PRESET_X8 = PRESET.onEightThreads().with(WINDOW_X8);
-
-	static final Setup REPLICATED_X8 = REPLICATED.onEightThreads().with(WINDOW_X8);
+	static final Setup REPLICATED_X8 = REPLICATED.onEightThreads();
 
 	static final Setup PRESET_TX_X8 = PRESET_TX.onEightThreads();
 

@@ -1,10 +1,10 @@
 package io.gobridge.mqtt.autoconfigure;
 
-import java.util.Objects;
-
 import io.gobridge.mqtt.autoconfigure.properties.ConnectionProperties;
+import io.gobridge.mqtt.autoconfigure.properties.Preset;
 import io.gobridge.mqtt.autoconfigure.properties.PresetKeys;
 import io.gobridge.mqtt.autoconfigure.properties.ReplicaKeys;
+import io.gobridge.mqtt.router.support.RouteWindow;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.session.InvalidSettingException;
@@ -17,6 +17,9 @@ import org.springframework.util.unit.DataSize;
  * require an inbox.
  */
 final class InboxMapper {
+
+	/** The replicated preset's own Receive Maximum is too wide for a route. */
+	private static final int LEAST_WINDOW_OF_REPLICAS = 192;
 
 	private InboxMapper() {
 	}
@@ -58,9 +61,15 @@ final class InboxMapper {
 		}
 		return bypassed ? new RouterSettings.Inbox(false, maxSize, true)
 				: new RouterSettings.Inbox(true, maxSize, false, keys.minQos(), keys.isolateFailures(),
-						replicas.isReplicated(), Objects.requireNonNullElse(replicas.routeWindow(), narrowWindow),
+						replicas.isReplicated(), routeWindow(properties, narrowWindow),
 						(failoverBuffer != null) ? failoverBuffer.toBytes() : null,
 						properties.getInbox().getRetention());
+	}
+
+	private static RouteWindow routeWindow(ConnectionProperties properties, int narrowWindow) {
+		Integer set = properties.getInbox().getRouteWindow();
+		int least = (properties.getPreset() == Preset.REPLICATED) ? LEAST_WINDOW_OF_REPLICAS : narrowWindow;
+		return (set != null) ? RouteWindow.fixed(set) : RouteWindow.atLeast(least);
 	}
 
 	private static void checkReplicated(ConnectionProperties properties, PresetKeys keys, SessionMode mode) {

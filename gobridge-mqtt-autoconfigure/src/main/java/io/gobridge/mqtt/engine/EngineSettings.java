@@ -80,7 +80,7 @@ public record EngineSettings(SessionSettings session, NetworkSettings network, R
 	/** Opens and locks an inbox that no session is reading, with this session's limit. */
 	public ClosedInbox openInbox(Path directory) {
 		return new ClosedInbox(this.origin.keys(),
-				new InboxSettings(this.session.name(), directory, this.router.inbox().maxSize(), 0, 0));
+				new InboxSettings(this.session.name(), directory, this.router.inbox().maxSize(), 0));
 	}
 
 	/** Names the broker, however its addresses are spelled. */

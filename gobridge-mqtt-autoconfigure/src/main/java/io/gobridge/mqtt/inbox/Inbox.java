@@ -322,11 +322,12 @@ public final class Inbox {
 	/**
 	 * Opens a reader. It gets no messages until {@link #sort} is called with a sorter
 	 * that knows the reader's key.
+	 * @param window how many messages the reader's consumer may have unsettled
 	 * @param available called on the thread of the inbox when the reader may have entries
 	 */
-	public InboxReader reader(QueueKey key, Runnable available) {
+	public InboxReader reader(QueueKey key, int window, Runnable available) {
 		InboxReader.Callbacks callbacks = new InboxReader.Callbacks(this::signal, this::settled, this::closed);
-		InboxReader reader = new InboxReader(callbacks, key, this.settings.window(), this.memory, available);
+		InboxReader reader = new InboxReader(callbacks, key, window, this.memory, available);
 		changeRoutes(() -> {
 			if (this.scheduler.hasPredecessor(reader)) {
 				// The new reader has to wait until the route's previous reader closes.

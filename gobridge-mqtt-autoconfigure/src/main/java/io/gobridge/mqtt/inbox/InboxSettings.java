@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * @param session the name of the session
  * @param directory holds the files of the inbox and nothing else
  * @param maxSize the bytes on disk at which the inbox accepts no more messages
- * @param window how many messages a route may have unsettled
  * @param memory the bytes that all readers together may hold in memory
  * @param frameLimit the maximum bytes of one write; this limit is lower while many
  * inboxes share the heap
@@ -29,17 +28,16 @@ import org.jspecify.annotations.Nullable;
  * @param retention how long handled messages are kept, or {@code null} for not at all
  * @param ago tells the arrival time of a message of an age, for the retention
  */
-public record InboxSettings(String session, Path directory, long maxSize, int window, MemoryBudget memory,
-		LongSupplier frameLimit, Consumer<Duration> sleeper, @Nullable FailoverBuffer failover,
-		Consumer<List<String>> damage, @Nullable Duration retention, Function<Duration, Instant> ago) {
+public record InboxSettings(String session, Path directory, long maxSize, MemoryBudget memory, LongSupplier frameLimit,
+		Consumer<Duration> sleeper, @Nullable FailoverBuffer failover, Consumer<List<String>> damage,
+		@Nullable Duration retention, Function<Duration, Instant> ago) {
 
 	/**
 	 * Settings with a fixed memory limit, and with no failover buffer, damage listener or
 	 * retention.
 	 */
-	public InboxSettings(String session, Path directory, long maxSize, int window, long memory,
-			Consumer<Duration> sleeper) {
-		this(session, directory, maxSize, window, MemoryBudget.fixed(memory), () -> Long.MAX_VALUE, sleeper, null,
+	public InboxSettings(String session, Path directory, long maxSize, long memory, Consumer<Duration> sleeper) {
+		this(session, directory, maxSize, MemoryBudget.fixed(memory), () -> Long.MAX_VALUE, sleeper, null,
 				(evidence) -> {
 				}, null, (age) -> Instant.EPOCH);
 	}
@@ -48,8 +46,8 @@ public record InboxSettings(String session, Path directory, long maxSize, int wi
 	 * Settings with a fixed memory limit, and with a sleeper that blocks the thread in
 	 * real time.
 	 */
-	public InboxSettings(String session, Path directory, long maxSize, int window, long memory) {
-		this(session, directory, maxSize, window, memory, (time) -> LockSupport.parkNanos(time.toNanos()));
+	public InboxSettings(String session, Path directory, long maxSize, long memory) {
+		this(session, directory, maxSize, memory, (time) -> LockSupport.parkNanos(time.toNanos()));
 	}
 
 }

@@ -16,6 +16,7 @@ import io.gobridge.mqtt.autoconfigure.properties.SessionInheritance;
 import io.gobridge.mqtt.engine.EngineSettings;
 import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.engine.OnLocked;
+import io.gobridge.mqtt.router.support.RouteWindow;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.session.SessionMode;
 import org.junit.jupiter.api.Test;
@@ -42,13 +43,16 @@ class PresetTests {
 
 	private static final PresetKeys NONE = new PresetKeys(false, 1, false, OnLocked.FAIL, false);
 
+	/** Only a window that is not set can grow, so no key spells that out. */
+	private static final String WINDOW_LIMIT = "router.inbox.routeWindow.most";
+
 	private static final PresetKeys RESILIENT = new PresetKeys(true, 0, true, OnLocked.WAIT, true);
 
 	@Test
 	void noneHasNoInboxUnlessItIsSwitchedOn() {
 		assertThat(PresetKeys.of(bind("preset=none"))).isEqualTo(NONE);
-		assertThat(map(bind("preset=none", "inbox.enabled=true")).router().inbox())
-			.isEqualTo(new RouterSettings.Inbox(true, 1 << 30, false, 1, false, false, 192, null, null));
+		assertThat(map(bind("preset=none", "inbox.enabled=true")).router().inbox()).isEqualTo(
+				new RouterSettings.Inbox(true, 1 << 30, false, 1, false, false, RouteWindow.atLeast(192), null, null));
 	}
 
 	@Test
@@ -56,8 +60,8 @@ class PresetTests {
 		MqttProperties properties = bind("preset=resilient");
 		assertThat(PresetKeys.of(properties)).isEqualTo(RESILIENT);
 		EngineSettings settings = map(properties);
-		assertThat(settings.router().inbox())
-			.isEqualTo(new RouterSettings.Inbox(true, 1 << 30, false, 0, true, false, 192, null, null));
+		assertThat(settings.router().inbox()).isEqualTo(
+				new RouterSettings.Inbox(true, 1 << 30, false, 0, true, false, RouteWindow.atLeast(192), null, null));
 		assertThat(settings.router().outages().http()).isTrue();
 		assertThat(settings.stores().onLocked()).isEqualTo(OnLocked.WAIT);
 	}
@@ -73,7 +77,7 @@ class PresetTests {
 		MqttProperties preset = bind("preset=" + name);
 		assertThat(PresetKeys.of(preset)).isEqualTo(PresetKeys.of(spelledOut));
 		assertThat(ReplicaKeys.of(preset)).isEqualTo(ReplicaKeys.of(spelledOut));
-		assertThat(map(preset)).usingRecursiveComparison().isEqualTo(map(spelledOut));
+		assertThat(map(preset)).usingRecursiveComparison().ignoringFields(WINDOW_LIMIT).isEqualTo(map(spelledOut));
 	}
 
 	@Test
@@ -174,8 +178,8 @@ class PresetTests {
 		MqttProperties preset = bind("preset=replicated");
 		assertThat(PresetKeys.of(preset)).isEqualTo(RESILIENT);
 		assertThat(ReplicaKeys.of(preset)).isEqualTo(ReplicaKeys.of(spelledOut));
-		assertThat(map(preset)).usingRecursiveComparison().isEqualTo(map(spelledOut));
-		assertThat(map(preset).router().routeWindow()).isEqualTo(192);
+		assertThat(map(preset)).usingRecursiveComparison().ignoringFields(WINDOW_LIMIT).isEqualTo(map(spelledOut));
+		assertThat(map(preset).router().routeWindow()).isEqualTo(RouteWindow.atLeast(192));
 		assertThat(map(preset).session().receiveMaximum()).isEqualTo(60_000);
 	}
 
@@ -184,7 +188,7 @@ class PresetTests {
 		assertThat(ReplicaKeys
 			.of(bind("preset=replicated", "inbox.store=embedded", "ledger.store=embedded", "dead-letter.store=embedded",
 					"session.receive-maximum=192", "publish.own-connection=false", "route.transaction-idle-timeout=0")))
-			.isEqualTo(ReplicaKeys.of(bind("session.receive-maximum=192", "inbox.route-window=192")));
+			.isEqualTo(ReplicaKeys.of(bind("session.receive-maximum=192")));
 	}
 
 	@ParameterizedTest

@@ -63,7 +63,7 @@ class ReceiveMaximumTests {
 	private static void assertWindows(EngineSettings settings, int announced, int routeWindow) {
 		assertThat(settings.session().receiveMaximum()).isEqualTo(announced);
 		assertThat(settings.router().receiveMaximum()).isEqualTo(announced);
-		assertThat(settings.router().routeWindow()).isEqualTo(routeWindow);
+		assertThat(settings.router().routeWindow().least()).isEqualTo(routeWindow);
 	}
 
 }

@@ -140,7 +140,8 @@ class PropertiesPageTests {
 			assertThat(replicated).as("%s with preset=replicated", key).isEqualTo(resilient);
 			defaults.add("`" + NONE.get(key) + "` with `none`");
 		}
-		else if (replicated != null) {
+		else if (replicated != null && !key.equals("inbox.route-window")) {
+			// The preset's route window is only the smallest.
 			defaults.add("`" + replicated + "` with `replicated`");
 		}
 		return String.join("; ", defaults);

@@ -18,6 +18,8 @@ import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import io.gobridge.mqtt.store.PostgreSql;
+import jakarta.persistence.EntityManagerFactory;
+import org.hibernate.SessionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.ds.PGSimpleDataSource;
 
+import org.springframework.beans.BeanUtils;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.boot.web.server.servlet.context.AnnotationConfigServletWebServerApplicationContext;
@@ -174,6 +177,20 @@ class ServiceRecipeTests extends PresetFixture {
 			awaitState("ACTIVE");
 			assertOneRowEach(readings);
 			assertThat(this.operator.status("POST", "mqtt/default/routes/readings/pause")).isEqualTo(200);
+		});
+	}
+
+	@Test
+	void theEntityIsInsertedInBatches() throws ClassNotFoundException {
+		Class<?> entity = service.loadClass(Recipe.PACKAGE + ".Measurement");
+		application().withPropertyValues(Recipe.properties("scaling.md", "batch_size")).run((context) -> {
+			SessionFactory factory = context.getBean(EntityManagerFactory.class).unwrap(SessionFactory.class);
+			factory.getStatistics().setStatisticsEnabled(true);
+			factory.inTransaction((session) -> IntStream.range(0, 500)
+				.forEach((row) -> session.persist(BeanUtils.instantiateClass(entity))));
+			assertThat(this.jdbc.queryForObject("select count(*) from measurement", Integer.class)).isEqualTo(500);
+			assertThat(factory.getStatistics().getPrepareStatementCount()).as("the sequence's, and one insert")
+				.isLessThanOrEqualTo(3);
 		});
 	}
 

@@ -97,7 +97,7 @@ abstract class ClosedInboxContract extends OnMedium {
 	}
 
 	static ClosedInbox open(Path directory, long maxSize) {
-		return new ClosedInbox(KeyPrefix.ofConfigured("test"), new InboxSettings("test", directory, maxSize, 0, 0));
+		return new ClosedInbox(KeyPrefix.ofConfigured("test"), new InboxSettings("test", directory, maxSize, 0));
 	}
 
 }

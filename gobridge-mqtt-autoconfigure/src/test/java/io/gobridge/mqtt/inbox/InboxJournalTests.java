@@ -152,7 +152,7 @@ class InboxJournalTests extends OnMedium {
 		append(0, 3);
 		settle("a", take("a", 2).toArray(InboxEntry[]::new));
 		try (ClosedInbox closed = new ClosedInbox(KeyPrefix.ofConfigured("test"),
-				new InboxSettings("test", kill(), MAX_SIZE, 8, 1 << 20))) {
+				new InboxSettings("test", kill(), MAX_SIZE, 1 << 20))) {
 			assertThat(closed.backlog()).isEqualTo(4);
 		}
 	}

@@ -214,7 +214,7 @@ class InboxReadErrorTests {
 
 	private static ClosedInbox closed(Path directory) {
 		return new ClosedInbox(KeyPrefix.ofConfigured("test"),
-				new InboxSettings("test", directory, MAX_SIZE, 0, 0, (time) -> {
+				new InboxSettings("test", directory, MAX_SIZE, 0, (time) -> {
 				}));
 	}
 

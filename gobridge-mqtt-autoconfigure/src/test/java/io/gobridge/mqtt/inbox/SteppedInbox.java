@@ -69,7 +69,7 @@ final class SteppedInbox {
 	 * {@code null}, in {@link #run}.
 	 */
 	SteppedInbox(Path directory, long maxSize, Executor thread, String[] routes) {
-		this.inbox = Inbox.open(new InboxSettings("test", directory, maxSize, WINDOW, 1 << 20, this::sleep),
+		this.inbox = Inbox.open(new InboxSettings("test", directory, maxSize, 1 << 20, this::sleep),
 				(thread != null) ? thread : this.loop, this.loop, this.degradations, () -> {
 				});
 		register(routes);
@@ -82,7 +82,7 @@ final class SteppedInbox {
 	void register(String... routes) {
 		for (String route : routes) {
 			this.keys.put(route, QueueKey.ofRoute(route, List.of(route), true));
-			this.readers.put(route, this.inbox.reader(this.keys.get(route), () -> {
+			this.readers.put(route, this.inbox.reader(this.keys.get(route), WINDOW, () -> {
 			}));
 		}
 		this.inbox.sort(new ByTopic(Map.copyOf(this.keys)));

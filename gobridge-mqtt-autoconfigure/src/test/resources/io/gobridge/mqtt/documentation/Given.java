@@ -27,8 +27,8 @@ import io.gobridge.mqtt.transport.MqttConnectionOptionsCustomizer;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.GeneratedValue;
-import jakarta.persistence.GenerationType;
 import jakarta.persistence.Id;
+import jakarta.persistence.SequenceGenerator;
 import org.eclipse.paho.mqttv5.client.*;
 import org.junit.jupiter.api.Test;
 import org.slf4j.*;
@@ -46,6 +46,7 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
 import org.springframework.dao.*;
+import org.springframework.data.repository.CrudRepository;
 import org.springframework.integration.*;
 import org.springframework.integration.dsl.*;
 import org.springframework.integration.mqtt.core.ClientManager;
@@ -80,6 +81,8 @@ abstract class Given {
 
 	JdbcTemplate jdbc;
 
+	CrudRepository<Object, Long> repository;
+
 	MqttSession session;
 
 	MqttRouteRegistry routes;
@@ -105,6 +108,8 @@ abstract class Given {
 	int index;
 
 	Exception cause;
+
+	abstract Object toEntity(MeterReading reading);
 
 	void raise(Alarm alarm, int level) {
 	}

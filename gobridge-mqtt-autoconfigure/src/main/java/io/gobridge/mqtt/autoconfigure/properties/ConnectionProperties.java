@@ -25,8 +25,8 @@ public class ConnectionProperties {
 	 * inbox.enabled=true, inbox.min-qos=0, route.isolate-failures=true,
 	 * route.http-outages=true and store.on-locked=wait. 'replicated' adds
 	 * inbox.store=jdbc, ledger.store=jdbc, dead-letter.store=jdbc,
-	 * session.receive-maximum=60000, inbox.route-window=192, publish.own-connection=true
-	 * and route.transaction-idle-timeout=30s. With 'none', there is no inbox. That is the
+	 * session.receive-maximum=60000, publish.own-connection=true and
+	 * route.transaction-idle-timeout=30s. With 'none', there is no inbox. That is the
 	 * default of an ephemeral session.
 	 */
 	private Preset preset = Preset.RESILIENT;

@@ -50,7 +50,8 @@ public final class InboxProperties {
 
 	/**
 	 * Maximum number of messages from the inbox that a route has in memory. If not set,
-	 * the value that session.receive-maximum is set to, or else 192.
+	 * two batches or transactions for each lane, and at least 192. Unless the preset is
+	 * 'replicated', a session.receive-maximum that is set replaces the 192.
 	 */
 	private @Nullable Integer routeWindow;
 

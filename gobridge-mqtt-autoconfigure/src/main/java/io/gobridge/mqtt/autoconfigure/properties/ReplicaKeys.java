@@ -19,28 +19,21 @@ import org.jspecify.annotations.Nullable;
  * @param deadLetterStore {@code dead-letter.store}
  * @param receiveMaximum {@code session.receive-maximum}, or {@code null} if neither the
  * user nor the preset sets it
- * @param routeWindow {@code inbox.route-window}, or {@code null} if the route window is
- * to equal the Receive Maximum, whether a property or a customizer sets that
  * @param ownConnection {@code publish.own-connection}
  * @param transactionIdleTimeout {@code route.transaction-idle-timeout}; zero for none
  */
 public record ReplicaKeys(InboxStorage inboxStore, LedgerStorage ledgerStore, DeadLetterStorage deadLetterStore,
-		@Nullable Integer receiveMaximum, @Nullable Integer routeWindow, boolean ownConnection,
-		Duration transactionIdleTimeout) {
+		@Nullable Integer receiveMaximum, boolean ownConnection, Duration transactionIdleTimeout) {
 
 	public static ReplicaKeys of(ConnectionProperties session) {
 		boolean replicated = session.getPreset() == Preset.REPLICATED;
 		boolean shared = replicated || session.getSession().getMode() == SessionMode.EXCLUSIVE;
 		InboxProperties inbox = session.getInbox();
 		Integer receiveMaximum = session.getSession().receiveMaximumOr(replicated ? 60_000 : null);
-		Integer routeWindow = inbox.getRouteWindow();
-		if (routeWindow == null && replicated) {
-			routeWindow = 192;
-		}
 		return new ReplicaKeys(
 				Objects.requireNonNullElse(inbox.getStore(), shared ? InboxStorage.JDBC : InboxStorage.EMBEDDED),
 				session.getLedger().storeOr(shared ? LedgerStorage.JDBC : null),
-				session.getDeadLetter().storeOr(shared ? DeadLetterStorage.JDBC : null), receiveMaximum, routeWindow,
+				session.getDeadLetter().storeOr(shared ? DeadLetterStorage.JDBC : null), receiveMaximum,
 				Objects.requireNonNullElse(session.getPublish().getOwnConnection(), replicated),
 				Objects.requireNonNullElse(session.getRoute().getTransactionIdleTimeout(),
 						Duration.ofSeconds(replicated ? 30 : 0)));

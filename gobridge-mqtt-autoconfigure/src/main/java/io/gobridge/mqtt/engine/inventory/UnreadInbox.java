@@ -29,7 +29,7 @@ record UnreadInbox(String location, @Nullable String session, long messages, @Nu
 		}
 		try (ClosedInbox inbox = new ClosedInbox(settings.origin().keys(),
 				new InboxSettings(Objects.requireNonNullElse(session, settings.session().name()), directory,
-						settings.router().inbox().maxSize(), 0, 0))) {
+						settings.router().inbox().maxSize(), 0))) {
 			return new UnreadInbox(location, session, inbox.backlog(), inbox.oldestArrival().orElse(null));
 		}
 	}

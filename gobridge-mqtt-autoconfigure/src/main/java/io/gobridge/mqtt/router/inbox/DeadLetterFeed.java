@@ -85,7 +85,8 @@ final class DeadLetterFeed {
 		this.limit = limit;
 		this.route = key.route();
 		this.routing = routing;
-		this.reader = routing.inbox().reader(key, () -> context.loop().execute(this::pump));
+		this.reader = routing.inbox()
+			.reader(key, context.settings().routeWindow().least(), () -> context.loop().execute(this::pump));
 	}
 
 	@RunsOn(RunsOn.Kind.SESSION)
@@ -111,7 +112,8 @@ final class DeadLetterFeed {
 	 * letters of the last handler calls, and keeps a long backlog from delaying the stop.
 	 */
 	private boolean mayWrite() {
-		boolean flushing = this.route.isEmpty() && this.writtenWhileStopping < this.context.settings().routeWindow();
+		boolean flushing = this.route.isEmpty()
+				&& this.writtenWhileStopping < this.context.settings().routeWindow().least();
 		return !isStopping() || (flushing && this.routing.isOpen());
 	}
 

@@ -186,7 +186,7 @@ public final class InboxRouting {
 		this.backlogCheck = new BacklogCheck(context);
 		this.holdPool = settings.memory().heldKeys().newShare();
 		this.inbox = Inbox.open(
-				new InboxSettings(settings.session(), directory, settings.inbox().maxSize(), settings.routeWindow(),
+				new InboxSettings(settings.session(), directory, settings.inbox().maxSize(),
 						settings.memory().routeWindows(), settings.memory()::frameLimit,
 						(time) -> LockSupport.parkNanos(context.clock().realTime(time).toNanos()), failover,
 						context.statistics()::damaged, enabled ? settings.inbox().retention() : null, this.clock::ago),

@@ -143,7 +143,7 @@ final class RouteFeed {
 		this.limit = limit;
 		this.clock = clock;
 		this.open = open;
-		this.window = context.settings().routeWindow();
+		this.window = context.settings().routeWindow().of(dispatch.route().definition(), dispatch.route().lanes());
 		this.key = key;
 		this.keys = List.of(this.key);
 		dispatch.recordCalls(ReplicaRecorder.of(inbox.journal(), dispatch.life()::isStopped));
@@ -155,7 +155,7 @@ final class RouteFeed {
 		// assigned.
 		this.lock.lock();
 		try {
-			this.reader = inbox.reader(this.key, this::pump);
+			this.reader = inbox.reader(this.key, this.window, this::pump);
 			this.held = new HeldKeys(dispatch.route(), this.reader, this.holdAccount, this.lock, context.loop(),
 					this.recallShare);
 		}

@@ -70,9 +70,8 @@ public record RouterSettings(String session, boolean durable, int receiveMaximum
 		}
 	}
 
-	/** How many messages a route may have from the inbox that it has not settled. */
-	public int routeWindow() {
-		return Objects.requireNonNullElse(this.inbox.routeWindow(), this.receiveMaximum);
+	public RouteWindow routeWindow() {
+		return Objects.requireNonNullElse(this.inbox.routeWindow(), RouteWindow.fixed(this.receiveMaximum));
 	}
 
 	/** The room in which a leader keeps its last stored messages. */
@@ -96,12 +95,10 @@ public record RouterSettings(String session, boolean durable, int receiveMaximum
 	 * replay, or {@code null} if they are not kept. Zero becomes {@code null}
 	 */
 	public record Inbox(boolean enabled, long maxSize, boolean bypassed, int minQos, boolean isolateFailures,
-			boolean shared, @Nullable Integer routeWindow, @Nullable Long failoverBuffer,
+			boolean shared, @Nullable RouteWindow routeWindow, @Nullable Long failoverBuffer,
 			@Nullable Duration retention) {
 
 		private static final long LEAST_SIZE = 1L << 20;
-
-		private static final int MAX_WINDOW = 65535;
 
 		/** No inbox, with the default size. */
 		public static final Inbox OFF = new Inbox(false, 1L << 30, false);
@@ -122,10 +119,6 @@ public record RouterSettings(String session, boolean durable, int receiveMaximum
 		}
 
 		public Inbox {
-			if (routeWindow != null && (routeWindow < 1 || routeWindow > MAX_WINDOW)) {
-				throw new InvalidSettingException("inbox.route-window", "is " + routeWindow,
-						"Set it to a number between 1 and " + MAX_WINDOW + ".");
-			}
 			if (failoverBuffer != null && failoverBuffer < 0) {
 				throw new InvalidSettingException("inbox.failover-buffer", "is negative",
 						"Set it to 0 or more, with a unit, for example 64MB.");

@@ -160,7 +160,7 @@ class LargeBacklogTests {
 		SteppedClock clock = new SteppedClock();
 		SteppedLoop loop = new SteppedLoop(clock);
 		Path directory = this.folder.resolve("store/inbox/default");
-		Inbox inbox = Inbox.open(new InboxSettings("default", directory, 1L << 30, 0, 1 << 20, (time) -> {
+		Inbox inbox = Inbox.open(new InboxSettings("default", directory, 1L << 30, 1 << 20, (time) -> {
 		}), loop, loop, new Degradations("default", clock), () -> {
 		});
 		List<QueueKey> keys = List.of(inbox.history().begin("bulk", List.of("bulk/#"), true, (older) -> false));

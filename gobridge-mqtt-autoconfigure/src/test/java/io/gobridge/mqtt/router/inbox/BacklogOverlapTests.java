@@ -196,7 +196,7 @@ class BacklogOverlapTests extends BacklogFixture {
 
 	private ClosedInbox closed(String name) {
 		return new ClosedInbox(KeyPrefix.ofConfigured("default"),
-				new InboxSettings("default", this.directory.resolve(name), maxSize(), WINDOW, 1 << 20, (time) -> {
+				new InboxSettings("default", this.directory.resolve(name), maxSize(), 1 << 20, (time) -> {
 				}));
 	}
 

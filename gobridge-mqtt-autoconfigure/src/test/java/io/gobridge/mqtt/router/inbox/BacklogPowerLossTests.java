@@ -160,7 +160,7 @@ class BacklogPowerLossTests extends BacklogFixture {
 
 	private ClosedInbox closed(Path directory) {
 		return new ClosedInbox(KeyPrefix.ofConfigured("default"),
-				new InboxSettings("default", directory, maxSize(), WINDOW, 1 << 20, (time) -> {
+				new InboxSettings("default", directory, maxSize(), 1 << 20, (time) -> {
 				}));
 	}
 

@@ -292,9 +292,9 @@ class BacklogTakeoverTests extends InboxRouterFixture {
 
 	private static void move(Path from, Path to) {
 		try (ClosedInbox source = new ClosedInbox(KeyPrefix.ofConfigured("test"),
-				new InboxSettings("test", from, 16 << 20, WINDOW, 1 << 20));
+				new InboxSettings("test", from, 16 << 20, 1 << 20));
 				ClosedInbox target = new ClosedInbox(KeyPrefix.ofConfigured("test"),
-						new InboxSettings("test", to, 16 << 20, WINDOW, 1 << 20))) {
+						new InboxSettings("test", to, 16 << 20, 1 << 20))) {
 			source.moveTo(target);
 		}
 	}

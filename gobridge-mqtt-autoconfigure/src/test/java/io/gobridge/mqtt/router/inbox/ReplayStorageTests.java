@@ -139,7 +139,7 @@ class ReplayStorageTests extends ReplayFixture {
 
 	private ClosedInbox closed(Path directory) {
 		return new ClosedInbox(KeyPrefix.ofConfigured("default"),
-				new InboxSettings("default", directory, maxSize(), WINDOW, 1 << 20));
+				new InboxSettings("default", directory, maxSize(), 1 << 20));
 	}
 
 	/**
