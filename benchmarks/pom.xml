@@ -60,6 +60,7 @@
 		<!-- Further options of the Kafka run. -->
 		<bench.kafka.parts>bridges,workers</bench.kafka.parts>
 		<bench.kafka.windows>2000,10000,50000</bench.kafka.windows>
+		<bench.interfaces>all</bench.interfaces>
 		<startup.runs>9</startup.runs>
 		<startup.jvm.args />
 		<!-- What JMH gets as its command line. -->
@@ -122,9 +123,32 @@
 			<scope>provided</scope>
 		</dependency>
 		<dependency>
+			<!-- Like the next, only for the interfaces profile. -->
+			<groupId>org.springframework.data</groupId>
+			<artifactId>spring-data-jpa</artifactId>
+			<scope>provided</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.hibernate.orm</groupId>
+			<artifactId>hibernate-core</artifactId>
+			<scope>provided</scope>
+		</dependency>
+		<dependency>
+			<!-- Like the next, only for the startup profile. -->
+			<groupId>io.gobridge</groupId>
+			<artifactId>gobridge-mqtt-test</artifactId>
+			<scope>provided</scope>
+			<exclusions>
+				<exclusion>
+					<groupId>com.hivemq</groupId>
+					<artifactId>*</artifactId>
+				</exclusion>
+			</exclusions>
+		</dependency>
+		<dependency>
 			<groupId>org.springframework.boot</groupId>
 			<artifactId>spring-boot-starter-test</artifactId>
-			<scope>test</scope>
+			<scope>provided</scope>
 		</dependency>
 	</dependencies>
 
@@ -213,6 +237,7 @@
 								</goals>
 								<configuration>
 									<includeScope>provided</includeScope>
+									<excludeGroupIds>io.gobridge,jakarta.persistence,org.hibernate,org.springframework.data</excludeGroupIds>
 									<outputFile>${project.build.outputDirectory}/web-classpath.txt</outputFile>
 								</configuration>
 							</execution>
@@ -230,6 +255,83 @@
 								</goals>
 								<configuration>
 									<commandlineArgs>${bench.jvm.args} -Dbench.parts=${bench.parts} -Dbench.contenders=${bench.contenders} -Dbench.runs=${bench.runs} -Dbench.seconds=${bench.seconds} -Dbench.warmup=${bench.warmup} -Dbench.receive-maximum=${bench.receive-maximum} -Dbench.scale=${bench.scale} -Dbench.kills=${bench.kills} -Dbench.deployments=${bench.deployments} -Dbench.patience=${bench.patience} -Dbench.at-once.windows=${bench.at-once.windows} -Dbench.payload=${bench.payload} -Dbench.delay=${bench.delay} -Dbench.intake.delay=${bench.intake.delay} -Dbench.stored-keys=${bench.stored-keys} -Dbench.messages=${bench.messages} -Dbench.backlog.seconds=${bench.backlog.seconds} -Dbench.backlog.route=${bench.backlog.route} -Dbench.takeover.messages=${bench.takeover.messages} -Dbench.kept=${bench.kept} -Dbench.growth.seconds=${bench.growth.seconds} -Dbench.requests=${bench.requests} -Dbench.routes=${bench.routes} -Dbench.sessions=${bench.sessions} -Dbench.devices=${bench.devices} -Dbench.busy-session.routes=${bench.busy-session.routes} &quot;-Dbench.app.args=${bench.app.args}&quot; -Dbench.keep=${bench.keep} &quot;-Dbench.baseline=${bench.baseline}&quot; -cp %classpath io.gobridge.mqtt.benchmarks.EndToEnd</commandlineArgs>
+								</configuration>
+							</execution>
+						</executions>
+					</plugin>
+				</plugins>
+			</build>
+		</profile>
+		<profile>
+			<!-- mvn -B -q -pl benchmarks -am -Dmaven.test.skip -Pinterfaces package -->
+			<id>interfaces</id>
+			<dependencies>
+				<dependency>
+					<groupId>org.springframework.boot</groupId>
+					<artifactId>spring-boot-starter-jdbc</artifactId>
+					<scope>compile</scope>
+				</dependency>
+				<dependency>
+					<groupId>org.postgresql</groupId>
+					<artifactId>postgresql</artifactId>
+					<scope>compile</scope>
+				</dependency>
+				<dependency>
+					<groupId>org.springframework.data</groupId>
+					<artifactId>spring-data-jpa</artifactId>
+					<scope>compile</scope>
+				</dependency>
+				<dependency>
+					<groupId>org.hibernate.orm</groupId>
+					<artifactId>hibernate-core</artifactId>
+					<scope>compile</scope>
+				</dependency>
+				<dependency>
+					<groupId>org.jetbrains.kotlin</groupId>
+					<artifactId>kotlin-reflect</artifactId>
+					<scope>compile</scope>
+				</dependency>
+				<dependency>
+					<groupId>org.jetbrains.kotlinx</groupId>
+					<artifactId>kotlinx-coroutines-reactor</artifactId>
+					<scope>compile</scope>
+				</dependency>
+			</dependencies>
+			<build>
+				<plugins>
+					<plugin>
+						<groupId>org.jetbrains.kotlin</groupId>
+						<artifactId>kotlin-maven-plugin</artifactId>
+						<version>${kotlin-compiler.version}</version>
+						<executions>
+							<execution>
+								<id>suspending-route</id>
+								<phase>process-classes</phase>
+								<goals>
+									<goal>compile</goal>
+								</goals>
+								<configuration>
+									<sourceDirs>
+										<sourceDir>${project.basedir}/src/main/kotlin</sourceDir>
+									</sourceDirs>
+									<jvmTarget>${java.version}</jvmTarget>
+									<useDaemon>false</useDaemon>
+								</configuration>
+							</execution>
+						</executions>
+					</plugin>
+					<plugin>
+						<groupId>org.codehaus.mojo</groupId>
+						<artifactId>exec-maven-plugin</artifactId>
+						<executions>
+							<execution>
+								<id>interfaces</id>
+								<phase>package</phase>
+								<goals>
+									<goal>exec</goal>
+								</goals>
+								<configuration>
+									<commandlineArgs>${bench.jvm.args} -Dbench.interfaces=${bench.interfaces} -Dbench.runs=${bench.runs} -Dbench.seconds=${bench.seconds} -Dbench.warmup=${bench.warmup} -Dbench.delay=${bench.delay} -cp %classpath io.gobridge.mqtt.benchmarks.InterfaceComparison</commandlineArgs>
 								</configuration>
 							</execution>
 						</executions>
@@ -274,6 +376,24 @@
 		<profile>
 			<!-- mvn -B -q -pl benchmarks -am -Dmaven.test.skip -Pstartup package -->
 			<id>startup</id>
+			<dependencies>
+				<dependency>
+					<groupId>io.gobridge</groupId>
+					<artifactId>gobridge-mqtt-test</artifactId>
+					<scope>compile</scope>
+					<exclusions>
+						<exclusion>
+							<groupId>com.hivemq</groupId>
+							<artifactId>*</artifactId>
+						</exclusion>
+					</exclusions>
+				</dependency>
+				<dependency>
+					<groupId>org.springframework.boot</groupId>
+					<artifactId>spring-boot-starter-test</artifactId>
+					<scope>compile</scope>
+				</dependency>
+			</dependencies>
 			<build>
 				<plugins>
 					<plugin>

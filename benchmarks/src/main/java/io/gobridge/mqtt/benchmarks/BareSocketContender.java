@@ -100,7 +100,8 @@ final class BareSocketContender implements Contender {
 
 		private final Tally tally;
 
-		private final ByteBuffer in = ByteBuffer.allocate(256 * 1024);
+		/** Has room for the largest payload that is measured. */
+		private final ByteBuffer in = ByteBuffer.allocate(8 << 20);
 
 		private final ByteBuffer out = ByteBuffer.allocate(256 * 1024);
 

@@ -9,6 +9,7 @@ import io.gobridge.mqtt.benchmarks.EndToEndOptions.Part;
 
 import org.springframework.integration.mqtt.inbound.Mqttv5PahoMessageDrivenChannelAdapter;
 import org.springframework.util.FileSystemUtils;
+import org.springframework.util.function.ThrowingConsumer;
 
 /**
  * The benchmark from Mosquitto to PostgreSQL. It starts both servers, and prints its
@@ -21,8 +22,12 @@ final class EndToEnd {
 	}
 
 	public static void main(String[] args) {
+		exitAfter(() -> run(EndToEndOptions.from(System.getProperties()), System.out, System.err));
+	}
+
+	static void exitAfter(Benchmark benchmark) {
 		try {
-			run(EndToEndOptions.from(System.getProperties()), System.out, System.err);
+			benchmark.run();
 			System.exit(0);
 		}
 		catch (Exception ex) {
@@ -33,6 +38,11 @@ final class EndToEnd {
 	}
 
 	static void run(EndToEndOptions options, PrintStream out, PrintStream progress) throws Exception {
+		withTestbed(options, out, progress, EndToEnd::runParts);
+	}
+
+	static void withTestbed(EndToEndOptions options, PrintStream out, PrintStream progress,
+			ThrowingConsumer<Testbed> parts) throws Exception {
 		Mosquitto.command();
 		Path directory = Files.createTempDirectory("gobridge-end-to-end");
 		try (PostgreSql database = new PostgreSql()) {
@@ -42,45 +52,59 @@ final class EndToEnd {
 					Runtime.getRuntime().availableProcessors());
 			testbed.print("%s, %s", SideBySide.jar(Mqttv5PahoMessageDrivenChannelAdapter.class),
 					SideBySide.jar(MqttClient.class));
-			new EventComparison(testbed).run();
-			if (options.parts().contains(Part.AT_ONCE)) {
-				new AtOnceComparison(testbed).run();
-			}
-			new RolloutComparison(testbed).run();
-			new BrokenDeviceComparison(testbed).run();
-			new ReplicaComparison(testbed).run();
-			if (options.parts().contains(Part.CONSOLES)) {
-				new OperatorComparison(testbed).run();
-			}
-			new RateComparison(testbed).run();
-			new DistanceComparison(testbed).run();
-			if (options.parts().contains(Part.KEYS)) {
-				new KeyComparison(testbed).run();
-			}
-			if (options.parts().contains(Part.ROUTES)) {
-				new RouteCountComparison(testbed).run();
-			}
-			if (options.parts().contains(Part.SESSIONS)) {
-				new SessionCountComparison(testbed).run();
-			}
-			if (options.parts().contains(Part.BUSY_ROUTES)) {
-				new BusyRoutesComparison(testbed).run();
-			}
-			if (options.parts().contains(Part.BUSY_SESSION)) {
-				new BusySessionComparison(testbed).run();
-			}
-			if (options.parts().contains(Part.BACKLOG)) {
-				new BacklogRun(testbed, Setup.INBOX).run();
-				new BacklogRun(testbed, Setup.PRESET).run();
-			}
-			if (options.parts().contains(Part.RETENTION)) {
-				new RetentionComparison(testbed).run();
-			}
+			parts.acceptWithException(testbed);
 			testbed.note("Done");
 		}
 		if (!options.keep()) {
 			FileSystemUtils.deleteRecursively(directory);
 		}
+	}
+
+	private static void runParts(Testbed testbed) throws Exception {
+		EndToEndOptions options = testbed.options();
+		new EventComparison(testbed).run();
+		if (options.parts().contains(Part.AT_ONCE)) {
+			new AtOnceComparison(testbed).run();
+		}
+		new RolloutComparison(testbed).run();
+		new BrokenDeviceComparison(testbed).run();
+		new ReplicaComparison(testbed).run();
+		if (options.parts().contains(Part.CONSOLES)) {
+			new OperatorComparison(testbed).run();
+		}
+		new RateComparison(testbed).run();
+		new DistanceComparison(testbed).run();
+		if (options.parts().contains(Part.KEYS)) {
+			new KeyComparison(testbed).run();
+		}
+		if (options.parts().contains(Part.ROUTES)) {
+			new RouteCountComparison(testbed).run();
+		}
+		if (options.parts().contains(Part.SESSIONS)) {
+			new SessionCountComparison(testbed).run();
+		}
+		if (options.parts().contains(Part.BUSY_ROUTES)) {
+			new BusyRoutesComparison(testbed).run();
+		}
+		if (options.parts().contains(Part.BUSY_SESSION)) {
+			new BusySessionComparison(testbed).run();
+		}
+		if (options.parts().contains(Part.BACKLOG)) {
+			new BacklogRun(testbed, Setup.INBOX).run();
+			new BacklogRun(testbed, Setup.PRESET).run();
+		}
+		if (options.parts().contains(Part.RETENTION)) {
+			new RetentionComparison(testbed).run();
+		}
+		if (options.parts().contains(Part.BULK)) {
+			new BulkComparison(testbed).run();
+		}
+	}
+
+	interface Benchmark {
+
+		void run() throws Exception;
+
 	}
 
 }

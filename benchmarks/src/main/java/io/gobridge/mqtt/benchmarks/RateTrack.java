@@ -56,6 +56,11 @@ abstract class RateTrack extends Track {
 		return rate;
 	}
 
+	/** The number of messages of which each run has a multiple. */
+	int runUnit() {
+		return Ingest.BATCH_SIZE;
+	}
+
 	/** Prepares a run; not timed. */
 	void prepare(int messages) {
 	}
@@ -72,7 +77,7 @@ abstract class RateTrack extends Track {
 	@Override
 	final Sample run(int wanted) throws InterruptedException, ExecutionException {
 		// Whole batches, so that the last one does not wait for its timeout.
-		int messages = wanted - wanted % Ingest.BATCH_SIZE;
+		int messages = Math.max(runUnit(), wanted - wanted % runUnit());
 		try {
 			prepare(messages);
 			ProcessorMeter meter = new ProcessorMeter(processes());

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -79,7 +80,10 @@ final class ReadingPublisher implements AutoCloseable {
 
 	private byte[] payload(long id, String further) {
 		String json = "{\"id\": " + id + ", \"celsius\": " + Workload.CELSIUS + further + "}";
-		return (json + " ".repeat(Math.max(0, this.payloadSize - json.length()))).getBytes(StandardCharsets.US_ASCII);
+		byte[] payload = Arrays.copyOf(json.getBytes(StandardCharsets.US_ASCII),
+				Math.max(json.length(), this.payloadSize));
+		Arrays.fill(payload, json.length(), payload.length, (byte) ' ');
+		return payload;
 	}
 
 	void reading(Ingest ingest, long id) throws IOException {

@@ -1,18 +1,11 @@
 package io.gobridge.mqtt.benchmarks;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 
 import io.gobridge.mqtt.benchmarks.RateRounds.Target;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -24,8 +17,6 @@ final class RetentionComparison {
 
 	private static final Fleet FLEET = Fleet.healthy(Ingest.BATCH, 1);
 
-	private static final String ROUTE = "/actuator/mqtt/default/routes/batch/";
-
 	/** A replay has this fraction of the kept messages. */
 	private static final int REPLAYED_PART = 5;
 
@@ -33,7 +24,7 @@ final class RetentionComparison {
 
 	private final RateRounds rounds;
 
-	private final Map<String, List<Double>> figures = new LinkedHashMap<>();
+	private final Figures figures = new Figures();
 
 	RetentionComparison(Testbed testbed) {
 		this.testbed = testbed;
@@ -50,13 +41,7 @@ final class RetentionComparison {
 			this.rounds.deploy(pair.stream().map(Setup::withEndpoints).toList(), (all) -> compare(title, all));
 		}
 		this.rounds.printTargets(targets);
-		List<String> rows = new ArrayList<>();
-		this.figures.forEach((name, values) -> {
-			Spread spread = Spread.of(values.stream().mapToDouble(Double::doubleValue).toArray());
-			rows.add(String.format(Locale.ROOT, "| %s | %,.3f | %,.3f–%,.3f |", name, spread.median(), spread.min(),
-					spread.max()));
-		});
-		this.testbed.printTable("Retention", "Measure | Client | Median | Range", rows);
+		this.figures.print(this.testbed, "Retention");
 	}
 
 	private void compare(String title, List<Deployment> all) throws Exception {
@@ -86,75 +71,42 @@ final class RetentionComparison {
 	}
 
 	private void compareReplay(Deployment deployment, int messages) throws Exception {
-		Endpoints endpoints = new Endpoints(deployment.application().ask("port"));
+		OperatedRoute route = new OperatedRoute(deployment, Ingest.BATCH);
 		Instant from = Instant.now();
-		double before = timeBacklog(deployment, endpoints, 1, messages);
+		double before = route.timeBacklog(1, messages);
 		deployment.table().verify(messages);
 		deployment.table().clearReadings();
 
-		long rows = deployment.stored();
 		long start = System.nanoTime();
-		JsonNode counted = JsonMapper.shared()
-			.readTree(endpoints.post(ROUTE + "replay", "{\"from\": \"" + from + "\"}"));
-		add("Count of the replay, s", deployment, secondsSince(start));
-		start = System.nanoTime();
-		endpoints.post(ROUTE + "replay",
-				"{\"from\": \"" + from + "\", \"confirm\": " + counted.required("confirm") + "}");
-		double replay = secondsUntil(deployment, rows + messages, start);
+		JsonNode counted = route.countReplay(from);
+		this.figures.add("Count of the replay, s", deployment, OperatedRoute.secondsSince(start));
+		double replay = route.timeReplay(from, counted, messages);
 		deployment.table().verify(messages);
 		deployment.table().clearReadings();
-		Await.until("the end of the replay",
-				() -> JsonMapper.shared()
-					.readTree(endpoints.send("GET /actuator/mqtt/default"))
-					.at("/inbox/operations")
-					.valueStream()
-					.noneMatch((operation) -> operation.path("state").asString().equals("RUNNING")));
 
 		// Inserts slow down as the table of keys grows, so a backlog runs on either side.
-		double after = timeBacklog(deployment, endpoints, messages + 1, messages);
+		double after = route.timeBacklog(messages + 1, messages);
 		deployment.awaitStored(messages + 1, messages);
 		deployment.table().clear();
-		add("Replay, rows a second", deployment, messages / replay);
-		add("Replay against a backlog, %", deployment, 100 * (before + after) / 2 / replay);
-		add("Replay against the backlog before it, %", deployment, 100 * before / replay);
+		this.figures.add("Replay, rows a second", deployment, messages / replay);
+		this.figures.add("Replay against a backlog, %", deployment, 100 * (before + after) / 2 / replay);
+		this.figures.add("Replay against the backlog before it, %", deployment, 100 * before / replay);
 
 		start = System.nanoTime();
-		JsonNode whole = JsonMapper.shared()
-			.readTree(endpoints.post(ROUTE + "replay", "{\"from\": \"" + Instant.EPOCH + "\"}"));
-		add("Count of all kept messages, s", deployment, secondsSince(start));
-		add("Kept messages", deployment, whole.required("count").asDouble());
-	}
-
-	private static double timeBacklog(Deployment deployment, Endpoints endpoints, long firstId, int messages)
-			throws Exception {
-		endpoints.post(ROUTE + "pause", "{}");
-		Traffic.start(List.of(deployment), FLEET, 40_000, firstId, messages).await();
-		deployment.awaitAlarms();
-		long start = System.nanoTime();
-		long rows = deployment.stored() + messages;
-		endpoints.post(ROUTE + "resume", "{}");
-		return secondsUntil(deployment, rows, start);
-	}
-
-	private static double secondsUntil(Deployment deployment, long rows, long start) throws TimeoutException {
-		while (deployment.application().isAliveAnd(deployment.stored() < rows)) {
-			if (System.nanoTime() - start > Track.TIMEOUT.toNanos()) {
-				throw new TimeoutException((rows - deployment.stored()) + " rows are missing");
-			}
-			LockSupport.parkNanos(Duration.ofMillis(2).toNanos());
-		}
-		return secondsSince(start);
+		JsonNode whole = route.countReplay(Instant.EPOCH);
+		this.figures.add("Count of all kept messages, s", deployment, OperatedRoute.secondsSince(start));
+		this.figures.add("Kept messages", deployment, whole.required("count").asDouble());
 	}
 
 	private void restart(Deployment deployment) throws Exception {
 		deployment.stopThenStart();
 		ApplicationProcess application = deployment.application();
-		add("Start, s", deployment, (application.startedAt() - application.startingAt()) / 1e9);
+		this.figures.add("Start, s", deployment, (application.startedAt() - application.startingAt()) / 1e9);
 		deployment.awaitRows(Ingest.BATCH, Track.TIMEOUT);
-		add("Heap, MiB", deployment, application.ask("heap") / 1024.0 / 1024);
-		add("Takeover after a kill, s", deployment, deployment.timeTakeover());
+		this.figures.add("Heap, MiB", deployment, application.ask("heap") / 1024.0 / 1024);
+		this.figures.add("Takeover after a kill, s", deployment, deployment.timeTakeover());
 		if (deployment.setup().isReplicated()) {
-			add("Recovery from a failover, s", deployment, timeRecovery(deployment));
+			this.figures.add("Recovery from a failover, s", deployment, timeRecovery(deployment));
 		}
 	}
 
@@ -170,15 +122,6 @@ final class RetentionComparison {
 			throw new IllegalStateException("The leader has not recovered in a new tenure");
 		}
 		return seconds;
-	}
-
-	private static double secondsSince(long start) {
-		return (System.nanoTime() - start) / 1e9;
-	}
-
-	private void add(String measure, Deployment deployment, double value) {
-		this.figures.computeIfAbsent(measure + " | `" + deployment.setup().name() + "`", (absent) -> new ArrayList<>())
-			.add(value);
 	}
 
 }

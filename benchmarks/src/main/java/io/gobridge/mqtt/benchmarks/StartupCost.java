@@ -23,13 +23,16 @@ import java.util.stream.Stream;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.TopicVariable;
 
+import org.springframework.beans.factory.BeanRegistrar;
+import org.springframework.beans.factory.BeanRegistry;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.context.ApplicationListener;
-import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
 
 /**
  * What the starter adds to the start of a context: new processes with and without it, in
@@ -46,6 +49,8 @@ public final class StartupCost {
 	private static final Pattern STARTER = Pattern
 		.compile(".*(gobridge-mqtt-(starter|autoconfigure)|spring-messaging|spring-boot-(starter-)?jackson"
 				+ "|jackson-|org\\.eclipse\\.paho).*");
+
+	private static final Pattern TESTS = Pattern.compile(".*(gobridge-mqtt-test|spring(-boot)?-test|junit).*");
 
 	private StartupCost() {
 	}
@@ -70,34 +75,24 @@ public final class StartupCost {
 			}
 		}
 		System.out.printf(Locale.ROOT, "Start of a context, medians of %d new processes each%n%n", RUNS);
-		System.out.println("| application | context ms | over the row before, round by round: median (quartiles) |"
+		System.out.println("| application | context ms | against its baseline, round by round: median (quartiles) |"
 				+ " of its main thread, CPU ms | of its process, CPU ms |");
 		System.out.println("|---|---|---|---|---|");
-		List<Start> before = List.of();
-		for (Map.Entry<Kind, List<Start>> entry : starts.entrySet()) {
-			List<Start> of = entry.getValue();
-			System.out.printf(Locale.ROOT, "| %s | %d | %s | %d | %d |%n", entry.getKey().description,
-					median(of, Start::millis), over(before, of), median(of, Start::threadMillis),
-					median(of, Start::processMillis));
-			before = of;
-		}
+		starts.forEach((kind, of) -> System.out.printf(Locale.ROOT, "| %s | %d | %s | %d | %d |%n", kind.description,
+				median(of, Start::millis), against(Objects.requireNonNull(starts.get(kind.baseline())), of),
+				median(of, Start::threadMillis), median(of, Start::processMillis)));
 	}
 
 	/**
 	 * A machine that is slow for a while is so for all that is started meanwhile.
 	 */
-	private static String over(List<Start> before, List<Start> of) {
-		if (before.isEmpty()) {
-			return "";
-		}
-		long[] differences = new long[of.size()];
-		for (int i = 0; i < differences.length; i++) {
-			differences[i] = of.get(i).millis() - before.get(i).millis();
-		}
-		Arrays.sort(differences);
-		int runs = differences.length;
-		return String.format(Locale.ROOT, "%+d (%+d, %+d)", differences[runs / 2], differences[runs / 4],
-				differences[3 * runs / 4]);
+	private static String against(List<Start> baseline, List<Start> of) {
+		long[] percents = new long[of.size()];
+		Arrays.setAll(percents, (i) -> 100 * of.get(i).millis() / baseline.get(i).millis());
+		Arrays.sort(percents);
+		int runs = percents.length;
+		return String.format(Locale.ROOT, "%d %% (%d, %d)", percents[runs / 2], percents[runs / 4],
+				percents[3 * runs / 4]);
 	}
 
 	private static Start start(Kind kind) throws IOException {
@@ -106,8 +101,9 @@ public final class StartupCost {
 		if (!JVM_ARGS.isBlank()) {
 			command.addAll(List.of(JVM_ARGS.trim().split("\\s+")));
 		}
-		command.addAll(List.of("-cp", classPath(kind), Application.class.getName(),
-				"--gobridge.mqtt.enabled=" + (kind == Kind.STARTER)));
+		command.addAll(List.of("-Dstartup.beans=" + kind.beans, "-cp", classPath(kind)));
+		command.addAll(kind.isTest() ? List.of(TestStart.class.getName(), "" + (kind != Kind.JSON_TEST))
+				: List.of(Application.class.getName(), "--gobridge.mqtt.enabled=" + (kind != Kind.DISABLED)));
 		Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
 		Start start = null;
 		try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
@@ -126,13 +122,16 @@ public final class StartupCost {
 	}
 
 	private static String classPath(Kind kind) {
-		String classPath = System.getProperty("java.class.path");
-		if (kind != Kind.PLAIN) {
-			return classPath;
-		}
-		return Stream.of(classPath.split(File.pathSeparator))
-			.filter((entry) -> !STARTER.matcher(entry).matches())
+		return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+			.filter((entry) -> kind != Kind.PLAIN || !STARTER.matcher(entry).matches())
+			.filter((entry) -> kind.isTest() || !TESTS.matcher(entry).matches())
 			.collect(Collectors.joining(File.pathSeparator));
+	}
+
+	static void print(Duration taken) {
+		Duration thread = Duration.ofNanos(ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime());
+		Duration process = ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
+		System.out.println("context " + taken.toMillis() + " " + thread.toMillis() + " " + process.toMillis());
 	}
 
 	private static long median(List<Start> starts, ToLongFunction<Start> value) {
@@ -144,13 +143,27 @@ public final class StartupCost {
 	 */
 	private enum Kind {
 
-		PLAIN("without the starter"), DISABLED("with its jars, and `gobridge.mqtt.enabled=false`"),
-		STARTER("with the starter");
+		PLAIN("without the starter", 1), DISABLED("with its jars, and `gobridge.mqtt.enabled=false`", 1),
+		STARTER("with the starter", 1), MANY_ROUTES("with the starter and 200 routes", 100),
+		JSON_TEST("a `@JsonTest`", 1), MQTT_TEST("a `@MqttTest`", 1),
+		MQTT_TEST_OF_MANY("a `@MqttTest` with 200 routes", 100);
 
 		private final String description;
 
-		Kind(String description) {
+		/** The number of {@link Handlers}. */
+		private final int beans;
+
+		Kind(String description, int beans) {
 			this.description = description;
+			this.beans = beans;
+		}
+
+		boolean isTest() {
+			return compareTo(JSON_TEST) >= 0;
+		}
+
+		Kind baseline() {
+			return isTest() ? JSON_TEST : (compareTo(STARTER) >= 0) ? DISABLED : PLAIN;
 		}
 
 	}
@@ -167,10 +180,11 @@ public final class StartupCost {
 	}
 
 	/**
-	 * An application with two routes.
+	 * An application with two routes in each of its beans.
 	 */
 	@SpringBootConfiguration(proxyBeanMethods = false)
 	@EnableAutoConfiguration
+	@Import(HandlerBeans.class)
 	public static class Application {
 
 		/**
@@ -181,21 +195,22 @@ public final class StartupCost {
 			new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
 				.properties("gobridge.mqtt.client-id=startup", "gobridge.mqtt.url=mqtt://127.0.0.1:1",
 						"gobridge.mqtt.store.path=./.gobridge", "logging.level.root=OFF", "spring.main.banner-mode=off")
-				.listeners((ApplicationListener<ApplicationStartedEvent>) Application::print)
+				.listeners((ApplicationListener<ApplicationStartedEvent>) (event) -> print(
+						Objects.requireNonNull(event.getTimeTaken())))
 				.run(args)
 				.close();
 		}
 
-		private static void print(ApplicationStartedEvent event) {
-			long millis = Objects.requireNonNull(event.getTimeTaken()).toMillis();
-			Duration thread = Duration.ofNanos(ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime());
-			Duration process = ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
-			System.out.println("context " + millis + " " + thread.toMillis() + " " + process.toMillis());
-		}
+	}
 
-		@Bean
-		Handlers handlers() {
-			return new Handlers();
+	/** Registers as many beans with routes as {@code startup.beans} says. */
+	static class HandlerBeans implements BeanRegistrar {
+
+		@Override
+		public void register(BeanRegistry registry, Environment environment) {
+			for (int bean = 0; bean < Integer.getInteger("startup.beans", 1); bean++) {
+				registry.registerBean("handlers" + bean, Handlers.class);
+			}
 		}
 
 	}

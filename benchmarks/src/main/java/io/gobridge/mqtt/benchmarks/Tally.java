@@ -61,7 +61,7 @@ class Tally {
 		increment();
 	}
 
-	private void increment() {
+	void increment() {
 		long messages = this.count.incrementAndGet();
 		if (messages >= this.timed) {
 			reached(messages);

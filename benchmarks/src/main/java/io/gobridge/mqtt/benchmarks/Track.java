@@ -52,13 +52,13 @@ abstract class Track {
 	final void warmUp(Duration time) throws InterruptedException {
 		attempt(() -> {
 			long end = System.nanoTime() + time.toNanos();
-			int messages = FIRST_BURST;
+			int messages = smallestRun();
 			do {
 				run(messages);
 				// No burst much longer than what is left of the time, none more than four
 				// times the one before.
 				double seconds = Math.max(0.05, Math.min(1, (end - System.nanoTime()) / 1e9));
-				messages = (int) Math.max(FIRST_BURST, Math.min(messages * 4.0, this.sentPerSecond * seconds));
+				messages = (int) Math.max(smallestRun(), Math.min(messages * 4.0, this.sentPerSecond * seconds));
 			}
 			while (System.nanoTime() < end);
 		});
@@ -66,9 +66,13 @@ abstract class Track {
 
 	/** How many messages this contender takes in the given time, in round figures. */
 	final int messagesIn(Duration time) {
-		double messages = Math.max(FIRST_BURST, this.sentPerSecond * time.toNanos() / 1e9);
+		double messages = Math.max(smallestRun(), this.sentPerSecond * time.toNanos() / 1e9);
 		double unit = Math.pow(10, Math.floor(Math.log10(messages)) - 1);
 		return (int) Math.min(Integer.MAX_VALUE, Math.rint(messages / unit) * unit);
+	}
+
+	int smallestRun() {
+		return FIRST_BURST;
 	}
 
 	/** Run and keep the result. */
