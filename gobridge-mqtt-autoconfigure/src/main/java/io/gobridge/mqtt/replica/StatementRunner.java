@@ -191,6 +191,14 @@ public final class StatementRunner implements AutoCloseable {
 		}
 	}
 
+	/**
+	 * Waits for the connection of the next statement. That statement or
+	 * {@link #giveBack()} has to follow at once.
+	 */
+	public void awaitConnection() throws SQLException {
+		borrow();
+	}
+
 	private PhysicalConnection borrow() throws SQLException {
 		retain();
 		PhysicalConnection kept = this.borrowed;
@@ -199,7 +207,7 @@ public final class StatementRunner implements AutoCloseable {
 		return own;
 	}
 
-	private void giveBack() {
+	public void giveBack() {
 		PhysicalConnection own = this.borrowed;
 		if (own != null) {
 			this.lock.run(() -> this.borrowed = null);

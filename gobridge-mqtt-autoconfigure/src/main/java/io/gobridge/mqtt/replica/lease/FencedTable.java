@@ -89,11 +89,31 @@ public abstract class FencedTable implements AutoCloseable {
 		return fence;
 	}
 
+	/**
+	 * Waits for a free connection, and only then runs statements. They can thus take
+	 * along the changes that were made during the wait.
+	 */
+	public final void whenConnected(Statements statements) throws IOException {
+		try {
+			repeat((runner) -> {
+				runner.awaitConnection();
+				return true;
+			});
+			statements.run();
+		}
+		finally {
+			this.connection.giveBack();
+		}
+	}
+
 	/** Runs statements until they succeed, or the tenure is over. */
 	protected final <T> T repeat(Reader<StatementRunner, T> statements) throws IOException {
 		while (true) {
 			this.lease.checkTenure();
 			try {
+				// The lease's row is not locked during this wait, so a regular renewal
+				// may save the commit of a separate one.
+				this.connection.awaitConnection();
 				this.lease.renewIfSkipped(this.connection);
 				T result = statements.read(this.connection);
 				this.lease.statementSucceeded();
@@ -122,6 +142,13 @@ public abstract class FencedTable implements AutoCloseable {
 	@Override
 	public final void close() {
 		this.connection.close();
+	}
+
+	/** Statements that fail only when the tenure is over. */
+	public interface Statements {
+
+		void run() throws IOException;
+
 	}
 
 }

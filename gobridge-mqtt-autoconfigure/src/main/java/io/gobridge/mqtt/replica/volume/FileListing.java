@@ -176,6 +176,11 @@ final class FileListing {
 		this.changed = true;
 	}
 
+	/** Whether the listing or one of its files has changes to be stored. */
+	boolean isUnstored() {
+		return this.changed || files().stream().anyMatch(StoredFile::isUnstored);
+	}
+
 	/** Returns the row to be stored next, or {@code null} if nothing has changed. */
 	FrameTable.@Nullable Row drainChange() {
 		return this.changed ? drain() : null;

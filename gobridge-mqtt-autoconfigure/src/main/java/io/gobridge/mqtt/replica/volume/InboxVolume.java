@@ -13,6 +13,7 @@ import java.util.function.Function;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.replica.SharedConnections;
+import io.gobridge.mqtt.replica.lease.FencedTable.Statements;
 import io.gobridge.mqtt.replica.lease.Lease;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.Mutex;
@@ -210,33 +211,53 @@ public final class InboxVolume {
 	}
 
 	/**
-	 * Stores the unsynced bytes of one file, usually with one statement. If the file's
-	 * content was replaced, syncs the whole volume.
+	 * Stores the unsynced bytes of one file, usually with one statement. Syncs the whole
+	 * volume if the file's content was replaced, or if that saves a waiting thread its own
+	 * commit.
 	 */
 	void sync(StoredFile file) throws IOException {
 		exclusively(() -> {
 			if (this.lock.get(() -> file.renumbered)) {
 				sync();
-				return;
 			}
-			List<StoredFile.Tail> tails = new ArrayList<>(1);
-			this.lock.run(() -> file.drainTo(tails));
-			this.table.store(tails, null);
+			else if (this.lock.get(file::isUnstored)) {
+				this.table.whenConnected(() -> store(file));
+			}
 		});
+	}
+
+	private void store(StoredFile file) throws IOException {
+		if (this.storing.hasQueuedThreads()) {
+			storeAll();
+			return;
+		}
+		List<StoredFile.Tail> tails = new ArrayList<>(1);
+		this.lock.run(() -> file.drainTo(tails));
+		this.table.store(tails, null);
 	}
 
 	/** Stores the unsynced bytes of all files, and the listing if it has changed. */
 	void sync() throws IOException {
 		exclusively(() -> {
 			long writes = this.lag.storing();
-			List<StoredFile.Tail> tails = new ArrayList<>();
-			FrameTable.Row names = this.lock.<FrameTable.@Nullable Row>get(() -> {
-				this.listing.files().forEach((file) -> file.drainTo(tails));
-				return this.listing.drainChange();
-			});
-			this.table.store(tails, names);
-			this.lag.stored(writes);
+			if (this.lock.get(this.listing::isUnstored)) {
+				this.table.whenConnected(this::storeAll);
+			}
+			else {
+				this.lag.stored(writes);
+			}
 		});
+	}
+
+	private void storeAll() throws IOException {
+		long writes = this.lag.storing();
+		List<StoredFile.Tail> tails = new ArrayList<>();
+		FrameTable.Row names = this.lock.<FrameTable.@Nullable Row>get(() -> {
+			this.listing.files().forEach((file) -> file.drainTo(tails));
+			return this.listing.drainChange();
+		});
+		this.table.store(tails, names);
+		this.lag.stored(writes);
 	}
 
 	void deleteIfDue() throws IOException {
@@ -290,10 +311,5 @@ public final class InboxVolume {
 		}
 	}
 
-	interface Statements {
-
-		void run() throws IOException;
-
-	}
 
 }

@@ -58,12 +58,16 @@ final class StoredFile {
 		append(content);
 	}
 
+	boolean isUnstored() {
+		return this.unstoredBytes > 0;
+	}
+
 	/**
 	 * Moves the unstored bytes, if there are any, to the list. The caller must store
 	 * them.
 	 */
 	void drainTo(List<Tail> tails) {
-		if (this.unstoredBytes > 0) {
+		if (isUnstored()) {
 			ByteBuffer bytes = ByteBuffer.allocate(this.unstoredBytes);
 			this.unstored.forEach(bytes::put);
 			tails.add(new Tail(this.number, this.size - this.unstoredBytes, bytes.array()));

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import io.gobridge.mqtt.replica.lease.FencedTable.Statements;
 import io.gobridge.mqtt.replica.lease.Lease;
 import io.gobridge.mqtt.runtime.ProcessTimer;
 import io.gobridge.mqtt.runtime.SerialQueue;
@@ -59,11 +60,11 @@ final class WriteBack {
 
 		private final Duration delay;
 
-		private final InboxVolume.Statements statements;
+		private final Statements statements;
 
 		private final AtomicBoolean requested = new AtomicBoolean();
 
-		Job(Duration delay, InboxVolume.Statements statements) {
+		Job(Duration delay, Statements statements) {
 			this.delay = delay;
 			this.statements = statements;
 		}
