@@ -266,7 +266,7 @@ public final class GoBridgeMqttAutoConfiguration {
 			MqttRouteRegistry mqttRouteRegistry, SessionClock clock) {
 		SessionSet<RedriveTarget> redrives = mqttSessionEngines.set()
 			.map((engine) -> new RedriveTarget(engine.session().name(), engine.settings().provided(),
-					engine.redrive().limitedTo(engine.settings().session().maxPayloadSize())));
+					engine.redrive()));
 		Function<String, Map<String, String>> routes = (topic) -> mqttRouteRegistry.routes()
 			.stream()
 			.filter((route) -> route.filters().stream().anyMatch((filter) -> TopicFilter.of(filter).matches(topic)))

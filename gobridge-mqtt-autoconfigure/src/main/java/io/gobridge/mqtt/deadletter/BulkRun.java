@@ -2,6 +2,7 @@ package io.gobridge.mqtt.deadletter;
 
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
@@ -15,8 +16,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -35,11 +34,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class BulkRun implements Runnable {
 
-	/** How many are with handlers at a time. */
-	static final int IN_HAND = 16;
-
-	/** A large message counts as one more for each this many bytes. */
-	private static final int BYTES_PER_PERMIT = 512 << 10;
+	/** The bytes of the dead letters that are with their routes at a time. */
+	private static final int ROOM = 8 << 20;
 
 	private static final int PAGE = DeadLetterCatalog.PAGE;
 
@@ -56,10 +52,9 @@ final class BulkRun implements Runnable {
 
 	private final DeadLetterCatalog catalog;
 
-	private final Function<DeadLetterCatalog.Found, CompletableFuture<RedriveResult>> redriver;
+	private final DeadLetterRedriver redriver;
 
-	/** Gives up the redrive of the dead letter with an id. */
-	private final Consumer<String> abandoner;
+	private final @Nullable String targetRoute;
 
 	/** The ids of those that are with their routes, newest first. */
 	private final Deque<String> inHand = new ConcurrentLinkedDeque<>();
@@ -92,7 +87,7 @@ final class BulkRun implements Runnable {
 
 	private final CountDownLatch stop = new CountDownLatch(1);
 
-	private final Semaphore hands = new Semaphore(IN_HAND);
+	private final Semaphore hands = new Semaphore(ROOM);
 
 	private final AtomicLong succeeded = new AtomicLong();
 
@@ -111,10 +106,9 @@ final class BulkRun implements Runnable {
 	/** Only used on the thread of the run. */
 	private long nextAt;
 
-	BulkRun(DeadLetterCatalog catalog, Function<DeadLetterCatalog.Found, CompletableFuture<RedriveResult>> redriver,
-			Consumer<String> abandoner, Action action, DeadLetterQuery query, int perSecond, InstantSource clock,
-			LongSupplier nanoTime) {
-		this.abandoner = abandoner;
+	BulkRun(DeadLetterCatalog catalog, DeadLetterRedriver redriver, @Nullable String targetRoute, Action action,
+			DeadLetterQuery query, int perSecond, InstantSource clock, LongSupplier nanoTime) {
+		this.targetRoute = targetRoute;
 		this.catalog = catalog;
 		this.redriver = redriver;
 		this.action = action;
@@ -214,22 +208,44 @@ final class BulkRun implements Runnable {
 	}
 
 	private void goThrough() throws InterruptedException {
-		int part = (this.action == Action.DELETE) ? Math.max(1, Math.min(this.perSecond / 10, PAGE)) : 1;
+		int most = Math.clamp(this.perSecond / ((this.action == Action.DELETE) ? 10 : 100), 1, PAGE);
 		Iterator<List<DeadLetterMetadata>> pages = pages().iterator();
 		while (pages.hasNext() && isStillOurs()) {
-			List<String> page = pages.next()
+			List<DeadLetterMetadata> page = pages.next()
 				.stream()
 				.filter(this.share)
 				.filter((metadata) -> !isLeftAlone(metadata))
-				.map(DeadLetterMetadata::id)
 				.toList();
-			for (int from = 0; from < page.size() && !isOver(); from += part) {
-				List<String> ids = page.subList(from, Math.min(from + part, page.size()));
+			while (!page.isEmpty() && !isOver()) {
+				List<String> ids = nextIds(page.subList(0, Math.min(most, page.size())));
+				page = page.subList(ids.size(), page.size());
 				if (isNext(ids.size())) {
 					act(ids);
 				}
 			}
 		}
+	}
+
+	/**
+	 * A redrive reads only as many as can begin at once, or else one. A copy that waited
+	 * here would be handled even if an operator deleted its record meanwhile.
+	 */
+	private List<String> nextIds(List<DeadLetterMetadata> candidates) {
+		List<String> ids = new ArrayList<>();
+		long free = this.hands.availablePermits();
+		for (DeadLetterMetadata metadata : candidates) {
+			free -= (this.action == Action.REDRIVE) ? permits(metadata, metadata.payloadSize()) : 0;
+			if (free < 0 && !ids.isEmpty()) {
+				break;
+			}
+			ids.add(metadata.id());
+		}
+		return ids;
+	}
+
+	/** A small message takes its share of the room, which limits their number too. */
+	private int permits(DeadLetterMetadata metadata, long bytes) {
+		return Math.clamp(bytes, ROOM / this.redriver.window(metadata, this.targetRoute), ROOM);
 	}
 
 	/**
@@ -247,24 +263,31 @@ final class BulkRun implements Runnable {
 			this.succeeded.addAndGet(this.catalog.delete(ids));
 			return;
 		}
-		Optional<DeadLetterCatalog.Found> found = this.catalog.find(ids.get(0));
-		while (found.isPresent() && isStillOurs()) {
-			int permits = (int) Math.min(IN_HAND, 1 + found.get().deadLetter().bytes() / BYTES_PER_PERMIT);
+		for (DeadLetterCatalog.Found found : this.catalog.findAll(ids)) {
+			redrive(found);
+		}
+	}
+
+	private void redrive(DeadLetterCatalog.Found found) throws InterruptedException {
+		DeadLetterMetadata metadata = found.deadLetter().metadata();
+		int permits = permits(metadata, found.deadLetter().bytes());
+		while (isStillOurs()) {
 			if (this.hands.tryAcquire(permits, 100, TimeUnit.MILLISECONDS)) {
 				if (isOver()) {
 					this.hands.release(permits);
 					return;
 				}
-				this.inHand.addFirst(ids.get(0));
-				String session = SessionSettings.configured(found.get().deadLetter().metadata().session());
-				this.redriver.apply(found.get()).thenAccept((result) -> redriven(session, result, permits));
+				this.inHand.addFirst(metadata.id());
+				String session = SessionSettings.configured(metadata.session());
+				this.redriver.redrive(found, this.targetRoute, null)
+					.thenAccept((result) -> redriven(session, result, permits));
 				return;
 			}
 		}
 	}
 
 	private void redriven(String session, RedriveResult result, int permits) {
-		this.inHand.remove(result.id());
+		this.inHand.removeLastOccurrence(result.id());
 		switch (result.outcome()) {
 			case HANDLED -> this.succeeded.incrementAndGet();
 			case FAILED -> {
@@ -298,12 +321,12 @@ final class BulkRun implements Runnable {
 	private void awaitHandlers() throws InterruptedException {
 		boolean done = false;
 		while (!done && isStillOurs()) {
-			done = this.hands.tryAcquire(IN_HAND, 100, TimeUnit.MILLISECONDS);
+			done = this.hands.tryAcquire(ROOM, 100, TimeUnit.MILLISECONDS);
 		}
-		if (!done && !this.hands.tryAcquire(IN_HAND, LAST_SECONDS, TimeUnit.SECONDS) && this.cancelled) {
+		if (!done && !this.hands.tryAcquire(ROOM, LAST_SECONDS, TimeUnit.SECONDS) && this.cancelled) {
 			// Newest first, or the next one would begin on a lane that was just freed.
-			List.copyOf(this.inHand).forEach(this.abandoner);
-			this.hands.tryAcquire(IN_HAND, NOTING_SECONDS, TimeUnit.SECONDS);
+			List.copyOf(this.inHand).forEach(this.redriver::abandon);
+			this.hands.tryAcquire(ROOM, NOTING_SECONDS, TimeUnit.SECONDS);
 		}
 	}
 

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -109,13 +110,20 @@ public final class DeadLetterCatalog {
 	}
 
 	Optional<Found> find(String id) {
+		return findAll(List.of(id)).stream().findFirst();
+	}
+
+	/** Returns those that exist, oldest first. */
+	Collection<Found> findAll(Collection<String> ids) {
+		Map<String, Found> found = new TreeMap<>();
 		for (DeadLetterStore store : this.stores) {
-			Optional<DeadLetter> found = store.find(id);
-			if (found.isPresent()) {
-				return Optional.of(new Found(found.get(), store));
+			List<String> missing = ids.stream().filter((id) -> !found.containsKey(id)).toList();
+			if (!missing.isEmpty()) {
+				store.findAll(missing)
+					.forEach((deadLetter) -> found.put(deadLetter.id(), new Found(deadLetter, store)));
 			}
 		}
-		return Optional.empty();
+		return found.values();
 	}
 
 	int delete(Collection<String> ids) {

@@ -45,6 +45,8 @@ final class DeadLetterRedriver {
 	/** Two operators at the same time would cause it to be handled twice. */
 	private final Set<String> running = ConcurrentHashMap.newKeySet();
 
+	private final Map<DeadLetterStore, GroupedDeletions> deletions = new ConcurrentHashMap<>();
+
 	/**
 	 * Creates it.
 	 * @param threads run what blocks on the stores
@@ -117,6 +119,13 @@ final class DeadLetterRedriver {
 			return Optional.empty();
 		}
 		return redrive.pausedRefusal(metadata.topic(), (targetRoute != null) ? targetRoute : metadata.route());
+	}
+
+	/** See {@link Redrive#window}. */
+	int window(DeadLetterMetadata metadata, @Nullable String targetRoute) {
+		Redrive redrive = redriveOf(sessionFor(metadata, targetRoute));
+		return (redrive == null || metadata.direction() == DeadLetterDirection.OUT) ? Redrive.LEAST_WINDOW
+				: redrive.window(metadata.topic(), (targetRoute != null) ? targetRoute : metadata.route());
 	}
 
 	private @Nullable Redrive redriveOf(String session) {
@@ -254,11 +263,15 @@ final class DeadLetterRedriver {
 			// how the last real attempt ended.
 			return CompletableFuture.completedFuture(result);
 		}
-		boolean handled = result.outcome() == Outcome.HANDLED;
+		if (result.outcome() == Outcome.HANDLED) {
+			return this.deletions.computeIfAbsent(found.store(), (store) -> new GroupedDeletions(store, this.threads))
+				.delete(result.id())
+				.handle((none, ex) -> (ex != null) ? notDeleted(result.id(), ex) : result);
+		}
 		return CompletableFuture.completedFuture(result)
-			.thenApplyAsync((same) -> handled ? delete(found) : record(found, result, corrected), this.threads)
+			.thenApplyAsync((same) -> record(found, result, corrected), this.threads)
 			// The executor rejects tasks when the application ends.
-			.exceptionally((ex) -> handled ? notDeleted(result.id(), ex) : result);
+			.exceptionally((ex) -> result);
 	}
 
 	private RedriveResult record(DeadLetterCatalog.Found found, RedriveResult result, boolean corrected) {
@@ -328,17 +341,6 @@ final class DeadLetterRedriver {
 		}
 		return new RedriveResult(id, Outcome.FAILED,
 				(failure instanceof RedriveException) ? "The handler rejected it" : "The handler failed", failure);
-	}
-
-	private static RedriveResult delete(DeadLetterCatalog.Found found) {
-		String id = found.deadLetter().id();
-		try {
-			found.store().delete(id);
-			return new RedriveResult(id, Outcome.HANDLED, null, null);
-		}
-		catch (StoreException ex) {
-			return notDeleted(id, ex);
-		}
 	}
 
 	private static RedriveResult notDeleted(String id, Throwable ex) {

@@ -77,6 +77,15 @@ public interface DeadLetterStore {
 	Optional<DeadLetter> find(String id);
 
 	/**
+	 * Reads several records. May block.
+	 * @param ids their identifiers, from 1 to 100
+	 * @return those that exist, in any order
+	 */
+	default List<DeadLetter> findAll(Collection<String> ids) {
+		return ids.stream().flatMap((id) -> find(id).stream()).toList();
+	}
+
+	/**
 	 * Deletes one record. May block.
 	 * @param id its identifier
 	 * @return whether it was there

@@ -49,6 +49,11 @@ public record DormantDeadLetterStore(DeadLetterStore store, Path directory,
 	}
 
 	@Override
+	public List<DeadLetter> findAll(Collection<String> ids) {
+		return look(() -> this.store.findAll(ids), List.of());
+	}
+
+	@Override
 	public boolean delete(String id) {
 		return look(() -> this.store.delete(id), false);
 	}

@@ -138,6 +138,11 @@ public final class EmbeddedDeadLetterStore implements DeadLetterStore {
 		return this.store.call((transaction) -> find(transaction, id));
 	}
 
+	@Override
+	public List<DeadLetter> findAll(Collection<String> ids) {
+		return this.store.call((transaction) -> ids.stream().flatMap((id) -> find(transaction, id).stream()).toList());
+	}
+
 	private static Optional<DeadLetter> find(StoreTransaction transaction, String id) {
 		byte[] metadata = transaction.get(METADATA, id);
 		byte[] message = transaction.get(MESSAGE, id);

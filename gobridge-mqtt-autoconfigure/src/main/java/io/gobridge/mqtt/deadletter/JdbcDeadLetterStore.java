@@ -165,11 +165,16 @@ public final class JdbcDeadLetterStore implements DeadLetterStore {
 
 	@Override
 	public Optional<DeadLetter> find(String id) {
-		return this.store.call((template) -> this.table.ownRows(template, FIND, "ID = ?")
-			.param(JdbcDeadLetterTable.comparable(id))
+		return findAll(List.of(id)).stream().findFirst();
+	}
+
+	@Override
+	public List<DeadLetter> findAll(Collection<String> ids) {
+		return this.store.call((template) -> this.table.ownRows(template, FIND, "ID " + JdbcStatements.in(ids.size()))
+			.params(ids.stream().map(JdbcDeadLetterTable::comparable).toList())
 			.query((row, number) -> DeadLetterCodec.deadLetter(JdbcDeadLetterTable.metadata(row),
 					row.getBytes("PROPERTIES"), row.getBytes("PAYLOAD")))
-			.optional());
+			.list());
 	}
 
 	@Override

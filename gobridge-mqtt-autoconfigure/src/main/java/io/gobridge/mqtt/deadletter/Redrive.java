@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface Redrive {
 
+	/** How many dead letters a bulk run gives at a time to a route without batches. */
+	int LEAST_WINDOW = 16;
+
 	/**
 	 * Calls the current handler of the route, once, on its lane. Does not block, and does
 	 * not touch a store.
@@ -40,6 +43,16 @@ public interface Redrive {
 	}
 
 	/**
+	 * Returns how many dead letters a bulk run may give to a route at a time.
+	 * @param topic the topic of an inbound dead letter
+	 * @param route the route that should get it, or {@code null} for all that match
+	 * @return enough to fill the route's batches
+	 */
+	default int window(String topic, @Nullable String route) {
+		return LEAST_WINDOW;
+	}
+
+	/**
 	 * Returns the size that a corrected payload may have.
 	 * @return the limit in bytes; none by default
 	 */
@@ -61,48 +74,6 @@ public interface Redrive {
 	 */
 	default boolean hasOwnConnection() {
 		return false;
-	}
-
-	/**
-	 * Returns the same redrive with a limit for corrected payloads.
-	 * @param maxPayloadSize the limit in bytes
-	 * @return a redrive that delegates to this one
-	 */
-	default Redrive limitedTo(int maxPayloadSize) {
-		Redrive delegate = this;
-		return new Redrive() {
-
-			@Override
-			public CompletableFuture<Void> redrive(DeadLetter deadLetter) {
-				return delegate.redrive(deadLetter);
-			}
-
-			@Override
-			public void abandon(String deadLetter) {
-				delegate.abandon(deadLetter);
-			}
-
-			@Override
-			public Optional<RedriveException> pausedRefusal(String topic, @Nullable String route) {
-				return delegate.pausedRefusal(topic, route);
-			}
-
-			@Override
-			public int maxPayloadSize() {
-				return maxPayloadSize;
-			}
-
-			@Override
-			public Role role() {
-				return delegate.role();
-			}
-
-			@Override
-			public boolean hasOwnConnection() {
-				return delegate.hasOwnConnection();
-			}
-
-		};
 	}
 
 	/** What an instance is to a session. */

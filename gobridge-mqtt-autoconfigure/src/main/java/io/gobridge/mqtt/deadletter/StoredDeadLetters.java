@@ -205,8 +205,8 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 		}
 		// Counts before the stores are held, and fails here if the topic filter is
 		// invalid.
-		BulkRun run = new BulkRun(this.catalog, (found) -> this.redriver.redrive(found, targetRoute, null),
-				this.redriver::abandon, action, query, perSecond, this.clock, this.nanoTime);
+		BulkRun run = new BulkRun(this.catalog, this.redriver, targetRoute, action, query, perSecond, this.clock,
+				this.nanoTime);
 		this.lock.lock();
 		try {
 			if (isRunning()) {

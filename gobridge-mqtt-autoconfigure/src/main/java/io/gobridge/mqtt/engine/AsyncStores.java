@@ -86,6 +86,11 @@ public final class AsyncStores {
 		}
 
 		@Override
+		public List<DeadLetter> findAll(Collection<String> ids) {
+			return this.store.findAll(ids);
+		}
+
+		@Override
 		public boolean delete(String id) {
 			return this.store.delete(id);
 		}

@@ -36,6 +36,16 @@ record SessionRedrive(SessionAssembly session) implements Redrive {
 	}
 
 	@Override
+	public int window(String topic, @Nullable String route) {
+		return this.session.inbound.router.redriveWindow(topic, route);
+	}
+
+	@Override
+	public int maxPayloadSize() {
+		return this.session.base.settings.session().maxPayloadSize();
+	}
+
+	@Override
 	public Role role() {
 		return this.session.base.leadership.redriveRole(this.session.session.state());
 	}

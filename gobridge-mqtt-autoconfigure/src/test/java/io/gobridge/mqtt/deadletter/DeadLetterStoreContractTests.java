@@ -158,6 +158,15 @@ abstract class DeadLetterStoreContractTests {
 	}
 
 	@Test
+	void severalAreReadAtATime() {
+		List<DeadLetter> letters = IntStream.range(0, 3).mapToObj(DeadLetterFixture::letter).toList();
+		letters.forEach((letter) -> this.store.write(letter).join());
+		assertThat(this.store.findAll(List.of(letters.get(2).id(), "gone", letters.get(0).id())))
+			.extracting(DeadLetter::metadata)
+			.containsExactlyInAnyOrder(letters.get(0).metadata(), letters.get(2).metadata());
+	}
+
+	@Test
 	void severalAreDeletedAtATime() {
 		List<DeadLetter> letters = IntStream.range(0, 4).mapToObj(DeadLetterFixture::letter).toList();
 		letters.forEach((letter) -> this.store.write(letter).join());

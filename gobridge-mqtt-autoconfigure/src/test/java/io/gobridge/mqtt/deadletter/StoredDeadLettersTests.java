@@ -165,7 +165,7 @@ class StoredDeadLettersTests {
 			return handled;
 		};
 		CompletableFuture<DeadLetterRun> ended = this.deadLetters.redriveAll(DeadLetterFilter.ALL, FAST);
-		await().until(() -> handling.size() == BulkRun.IN_HAND);
+		await().until(() -> handling.size() == Redrive.LEAST_WINDOW);
 		assertThatIllegalStateException().isThrownBy(() -> this.deadLetters.deleteAll(DeadLetterFilter.ALL, FAST))
 			.withMessageContaining("run already");
 		assertThat(this.deadLetters.isRunning()).isTrue();
@@ -179,11 +179,11 @@ class StoredDeadLettersTests {
 		assertThat(stopped.join()).isTrue();
 		DeadLetterRun run = ended.join();
 		assertThat(run.state()).isEqualTo(State.STOPPED);
-		assertThat(run.succeeded()).isEqualTo(BulkRun.IN_HAND);
-		assertThat(this.deadLetters.count()).isEqualTo(100 - BulkRun.IN_HAND);
+		assertThat(run.succeeded()).isEqualTo(Redrive.LEAST_WINDOW);
+		assertThat(this.deadLetters.count()).isEqualTo(100 - Redrive.LEAST_WINDOW);
 		this.handler = (deadLetter) -> CompletableFuture.completedFuture(null);
 		assertThat(this.deadLetters.redriveAll(DeadLetterFilter.ALL, FAST).join().succeeded()).as("the rest")
-			.isEqualTo(100 - BulkRun.IN_HAND);
+			.isEqualTo(100 - Redrive.LEAST_WINDOW);
 	}
 
 	@Test

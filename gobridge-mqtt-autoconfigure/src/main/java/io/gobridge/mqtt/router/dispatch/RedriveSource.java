@@ -7,6 +7,7 @@ import java.util.function.BiConsumer;
 
 import io.gobridge.mqtt.deadletter.AbandonedRedriveException;
 import io.gobridge.mqtt.deadletter.NotHandledException;
+import io.gobridge.mqtt.deadletter.Redrive;
 import io.gobridge.mqtt.deadletter.RedriveException;
 import io.gobridge.mqtt.deadletter.RedriveException.Reason;
 import io.gobridge.mqtt.message.MqttDelivery;
@@ -17,6 +18,7 @@ import io.gobridge.mqtt.route.PayloadValidationException;
 import io.gobridge.mqtt.router.settlement.DeliveryProgress;
 import io.gobridge.mqtt.router.settlement.DeliveryState;
 import io.gobridge.mqtt.router.settlement.Settlement;
+import io.gobridge.mqtt.router.support.RouteWindow;
 import io.gobridge.mqtt.router.traffic.Arrival;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.Futures;
@@ -31,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * follows a failure.
  */
 public final class RedriveSource implements Settlement, Recovery {
+
+	/** The limit keeps the stop of a bulk run short, which abandons each message. */
+	private static final RouteWindow WINDOW = new RouteWindow(Redrive.LEAST_WINDOW, 2000);
 
 	private final OpenRedeliveries open;
 
@@ -97,6 +102,14 @@ public final class RedriveSource implements Settlement, Recovery {
 			.findFirst()
 			.map((paused) -> new RedriveException(Reason.PAUSED,
 					"Route '" + paused.route().id() + "' is paused. Resume it, and redrive again"));
+	}
+
+	/** With a smaller window, each batch of a bulk run would wait for its timeout. */
+	public static int window(@Nullable String route, List<RouteDispatch> matching) {
+		return takers(route, matching).stream()
+			.mapToInt((taker) -> WINDOW.of(taker.route().definition(), taker.route().lanes()))
+			.min()
+			.orElse(WINDOW.least());
 	}
 
 	private static List<RouteDispatch> takers(@Nullable String route, List<RouteDispatch> matching) {

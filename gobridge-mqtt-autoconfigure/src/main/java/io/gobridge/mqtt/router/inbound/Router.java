@@ -743,6 +743,12 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		return RedriveSource.pausedRefusal(RouteSuccessor.of(route, matching), matching);
 	}
 
+	/** How many dead letters a bulk run may give to {@link #redrive} at a time. */
+	public int redriveWindow(String topic, @Nullable String route) {
+		List<RouteDispatch> matching = this.dispatcher.table().matching(topic, route);
+		return RedriveSource.window(RouteSuccessor.of(route, matching), matching);
+	}
+
 	@Override
 	public boolean needsAttention() {
 		this.routes.forgetOldRedeliveries();
