@@ -99,6 +99,9 @@ final class EndToEnd {
 		if (options.parts().contains(Part.BULK)) {
 			new BulkComparison(testbed).run();
 		}
+		if (options.parts().contains(Part.SLOW_SYNC)) {
+			new SlowSyncComparison(testbed).run();
+		}
 	}
 
 	interface Benchmark {

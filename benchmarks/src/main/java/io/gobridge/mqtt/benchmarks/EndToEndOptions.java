@@ -120,7 +120,7 @@ record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders,
 		CONSOLES("replicas"), GAP("gaps"), SHARED_GAP("gaps"), FLEET_CONSTRAINT("fleet"), FLEET_EXCEPTION("fleet"),
 		ROW("rates"), BATCH("rates"), INTAKE("rates"), DISTANT_ROW("distant"), DISTANT_BATCH("distant"),
 		DISTANT_INTAKE("distant"), KEYS("keys"), ROUTES("routes"), SESSIONS("sessions"), BUSY_ROUTES("busy"),
-		BUSY_SESSION("busy"), BACKLOG("backlog"), RETENTION("retention"), BULK("bulk");
+		BUSY_SESSION("busy"), BACKLOG("backlog"), RETENTION("retention"), BULK("bulk"), SLOW_SYNC("slow-sync");
 
 		private final String group;
 

@@ -3,10 +3,17 @@ package io.gobridge.mqtt.benchmarks;
 import java.util.List;
 
 import io.gobridge.mqtt.integration.Mqtt;
+import org.aopalliance.aop.Advice;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
 import org.eclipse.paho.mqttv5.client.IMqttAsyncClient;
+import org.eclipse.paho.mqttv5.client.MqttClientException;
 import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
 import org.eclipse.paho.mqttv5.client.persist.MemoryPersistence;
+import org.eclipse.paho.mqttv5.common.MqttException;
+import org.jspecify.annotations.Nullable;
 
+import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.context.annotation.Bean;
 import org.springframework.integration.config.EnableIntegration;
 import org.springframework.integration.dsl.IntegrationFlow;
@@ -14,6 +21,7 @@ import org.springframework.integration.mqtt.core.ClientManager;
 import org.springframework.integration.mqtt.inbound.Mqttv5PahoMessageDrivenChannelAdapter;
 import org.springframework.integration.mqtt.outbound.Mqttv5PahoMessageHandler;
 import org.springframework.messaging.MessageHandler;
+import org.springframework.messaging.MessageHandlingException;
 
 /** Flows of Spring Integration, on its own Paho client and on a session. */
 @SuppressWarnings("removal")
@@ -95,13 +103,29 @@ final class IntegrationFlows {
 			Mqttv5PahoMessageHandler handler = new Mqttv5PahoMessageHandler(PahoContender.options(broker), "outbound");
 			handler.setPersistence(new MemoryPersistence());
 			handler.setDisconnectCompletionTimeout(200);
-			return publishing(handler);
+			return publishing(handler, (MethodInterceptor) OwnOutbound::repeatWhileFull);
 		}
 
-		static IntegrationFlow publishing(Mqttv5PahoMessageHandler handler) {
+		/** Paho frees a slot only after it has woken the sender, and may fall behind. */
+		private static @Nullable Object repeatWhileFull(MethodInvocation publish) throws Throwable {
+			while (true) {
+				try {
+					return ((ProxyMethodInvocation) publish).invocableClone().proceed();
+				}
+				catch (MessageHandlingException ex) {
+					if (!(ex.getCause() instanceof MqttException paho)
+							|| paho.getReasonCode() != MqttClientException.REASON_CODE_MAX_INFLIGHT) {
+						throw ex;
+					}
+					Thread.yield();
+				}
+			}
+		}
+
+		static IntegrationFlow publishing(Mqttv5PahoMessageHandler handler, Advice... advice) {
 			handler.setDefaultTopic(Forwarding.TOPIC);
 			handler.setDefaultQos(1);
-			return IntegrationFlow.from("readings").handle(handler).get();
+			return IntegrationFlow.from("readings").handle(handler, (endpoint) -> endpoint.advice(advice)).get();
 		}
 
 	}

@@ -46,7 +46,7 @@ final class SiteDeployment implements AutoCloseable {
 				"mqtt://127.0.0.1:" + this.broker.port(), sessions);
 	}
 
-	private JdbcTemplate sql() {
+	JdbcTemplate sql() {
 		return PostgreSql.sql(this.table.url());
 	}
 
