@@ -212,8 +212,8 @@ public final class InboxVolume {
 
 	/**
 	 * Stores the unsynced bytes of one file, usually with one statement. Syncs the whole
-	 * volume if the file's content was replaced, or if that saves a waiting thread its own
-	 * commit.
+	 * volume if the file's content was replaced, or if that saves a waiting thread its
+	 * own commit.
 	 */
 	void sync(StoredFile file) throws IOException {
 		exclusively(() -> {
@@ -310,6 +310,5 @@ public final class InboxVolume {
 			this.storing.unlock();
 		}
 	}
-
 
 }

@@ -1,12 +1,15 @@
 package io.gobridge.mqtt.replica.volume;
 
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,6 +19,7 @@ import javax.sql.DataSource;
 import io.gobridge.mqtt.replica.FaultyStatements;
 import io.gobridge.mqtt.replica.ReplicaIdentity;
 import io.gobridge.mqtt.replica.SharedConnections;
+import io.gobridge.mqtt.replica.StatementRunner;
 import io.gobridge.mqtt.replica.lease.Lease;
 import io.gobridge.mqtt.replica.lease.ManualLeases;
 import io.gobridge.mqtt.runtime.SessionClock;
@@ -86,6 +90,34 @@ class WriteBackTests {
 			awaitStoredFiles(1);
 		}
 		awaitStoredFiles(2);
+	}
+
+	@Test
+	void aWriteBackTakesAlongWhatWasWrittenWhileItWaitedForAConnection() throws Exception {
+		Path file = open("client").resolve("file");
+		try (OutputStream journal = Files.newOutputStream(file);
+				StatementRunner one = runner();
+				StatementRunner other = runner()) {
+			one.awaitConnection();
+			other.awaitConnection();
+			journal.write("first".getBytes(StandardCharsets.UTF_8));
+			await().until(() -> Thread.getAllStackTraces()
+				.values()
+				.stream()
+				.anyMatch(
+						(stack) -> Arrays.toString(stack).matches(".*SharedConnections.acquire.*InboxVolume.sync.*")));
+
+			journal.write(" second".getBytes(StandardCharsets.UTF_8));
+		}
+
+		awaitStoredFiles(1);
+		assertThat(new JdbcTemplate(this.database).queryForList("SELECT CONTENT FROM GOBRIDGE_INBOX WHERE FILE_ID > 0",
+				byte[].class))
+			.containsExactly("first second".getBytes(StandardCharsets.UTF_8));
+	}
+
+	private StatementRunner runner() {
+		return new StatementRunner(this.connections, StatementRunner.TIMEOUT, SharedConnections.Use.STATEMENT);
 	}
 
 	private Path open(String client) throws IOException {
