@@ -15,13 +15,25 @@ public final class CallDelivery implements DeliveryView {
 
 	private byte @Nullable [] correlationData;
 
-	private CallDelivery(MqttDelivery original) {
+	private final @Nullable Object converted;
+
+	private CallDelivery(MqttDelivery original, @Nullable Object converted) {
 		this.original = original;
+		this.converted = converted;
 	}
 
 	/** Returns a view for one call. */
 	public static MqttDelivery of(MqttDelivery delivery) {
-		return new CallDelivery(originalOf(delivery));
+		return of(delivery, null);
+	}
+
+	/** Returns a view that carries the result of an early conversion, if there is one. */
+	public static MqttDelivery of(MqttDelivery delivery, @Nullable Object converted) {
+		return new CallDelivery(originalOf(delivery), converted);
+	}
+
+	public static @Nullable Object convertedOf(MqttDelivery delivery) {
+		return (delivery instanceof CallDelivery view) ? view.converted : null;
 	}
 
 	/** Returns the delivery behind a view, for the engine's code that only reads it. */

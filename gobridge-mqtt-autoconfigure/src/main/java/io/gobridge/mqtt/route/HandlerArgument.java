@@ -1,8 +1,9 @@
 package io.gobridge.mqtt.route;
 
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 
 import io.gobridge.mqtt.message.MqttDelivery;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How one parameter of a handler method gets its value. Chosen once, when the route is
@@ -18,6 +19,11 @@ interface HandlerArgument {
 	 * @throws Exception if there is none
 	 */
 	@Nullable Object resolve(HandlerInvocation invocation) throws Exception;
+
+	/** See {@link BatchRouteHandler#earlyConverter()}. */
+	default @Nullable Function<MqttDelivery, Object> earlyConverter() {
+		return null;
+	}
 
 	/** Returns an argument that comes from the delivery alone. */
 	static HandlerArgument of(OfDelivery argument) {

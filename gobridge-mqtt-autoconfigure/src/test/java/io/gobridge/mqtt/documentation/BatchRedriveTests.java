@@ -2,9 +2,11 @@ package io.gobridge.mqtt.documentation;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
@@ -13,7 +15,7 @@ import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.DeadLetterRun;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
-import io.gobridge.mqtt.route.MqttConversionException;
+import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.route.MqttRoute;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -21,9 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.hamcrest.Matchers.equalTo;
 
-/** Tests a bulk redrive to a batch route, whose batches never time out. */
+/** Tests a bulk redrive of 100 dead letters, beside live messages of their route. */
 @EnabledIfMosquitto
 class BatchRedriveTests extends PresetFixture {
 
@@ -34,51 +35,73 @@ class BatchRedriveTests extends PresetFixture {
 	private final TestClient device = TestClient.connect(this.broker.port());
 
 	@Test
-	void fillsTheBatchesInOrderBesideLiveTraffic(@TempDir Path folder) throws Exception {
-		try (RunningRecipe service = RunningRecipe.start(service(Readings.class), this.broker, folder)) {
+	void deadLettersShareBatchesInOrderAndOnlyTheFailingOneStays(@TempDir Path folder) throws Exception {
+		var application = service(Readings.class).properties("gobridge.mqtt.route.on-outage=fail",
+				"gobridge.mqtt.route.retry.max-retries=0");
+		try (RunningRecipe service = RunningRecipe.start(application, this.broker, folder)) {
 			service.awaitActive();
 			Readings readings = service.bean(Readings.class);
 			MqttDeadLetters deadLetters = service.bean(MqttDeadLetters.class);
-			for (int number = 0; number < 300; number++) {
-				this.device.publish("history", 1, Integer.toString(number));
-			}
-			await().until(() -> deadLetters.count() == 300);
-			readings.mended = true;
+			publish("broken", 0, 100);
+			await().until(() -> deadLetters.count() == 100);
+			readings.fails = (number) -> number == 70;
+			publish("healthy", 100, 150);
+			await().until(() -> readings.batches.size() == 1);
 
-			var run = deadLetters.redriveAll(DeadLetterFilter.ALL, 1_000_000);
-			int live = 0;
-			for (; live < 100 || (live < 10_000 && !run.isDone()); live++) {
-				this.device.publish("live", 1, "21");
-			}
+			CompletableFuture<DeadLetterRun> run = deadLetters.redriveAll(DeadLetterFilter.ALL, 1_000_000);
+			await().until(() -> queued(service) == 100);
+			publish("healthy", 150, 200);
+			readings.database.countDown();
+			publish("healthy", 200, 300);
 
-			assertThat(run.get(30, TimeUnit.SECONDS)).extracting(DeadLetterRun::succeeded).isEqualTo(300L);
-			assertThat(readings.batches).extracting(List::size).containsExactly(50, 50, 50, 50, 50, 50);
-			assertThat(readings.batches.stream().flatMap(List::stream))
-				.containsExactlyElementsOf(IntStream.range(0, 300).boxed().toList());
-			assertThat(deadLetters.count()).isZero();
-			await().untilAtomic(readings.live, equalTo(live));
+			assertThat(run.get(30, TimeUnit.SECONDS)).extracting(DeadLetterRun::succeeded, DeadLetterRun::failed)
+				.containsExactly(99L, 1L);
+			assertThat(deadLetters.count()).isOne();
+			assertThat(readings.batches.get(1)).isEqualTo(IntStream.range(0, 50).boxed().toList());
+			assertThat(readings.stored((number) -> number < 100))
+				.isEqualTo(IntStream.range(0, 100).filter((number) -> number != 70).boxed().toList());
+			await().untilAsserted(() -> assertThat(readings.stored((number) -> number >= 100))
+				.isEqualTo(IntStream.range(100, 300).boxed().toList()));
+			assertThat(readings.batches).noneMatch((batch) -> batch.getFirst() < 100 != batch.getLast() < 100);
 		}
+	}
+
+	private void publish(String device, int from, int to) {
+		IntStream.range(from, to).forEach((number) -> this.device.publish("meters/" + device, 1, "" + number));
+	}
+
+	private static int queued(RunningRecipe service) {
+		return service.bean(SessionEngines.class)
+			.set()
+			.all()
+			.iterator()
+			.next()
+			.router()
+			.watch()
+			.activities()
+			.get("readings")
+			.queued();
 	}
 
 	static class Readings {
 
-		final AtomicInteger live = new AtomicInteger();
-
 		final List<List<Integer>> batches = new CopyOnWriteArrayList<>();
 
-		volatile boolean mended;
+		final CountDownLatch database = new CountDownLatch(1);
 
-		@MqttRoute(id = "live", topic = "live")
-		void store(double celsius) {
-			this.live.incrementAndGet();
-		}
+		volatile IntPredicate fails = (number) -> true;
 
-		@MqttRoute(id = "history", topic = "history", batchSize = "50", batchTimeout = "1h")
-		void storeOld(List<Integer> numbers) {
-			if (!this.mended) {
-				throw new MqttConversionException("The handler is broken", null);
+		@MqttRoute(id = "readings", topic = "meters/+", batchSize = "50", batchTimeout = "1h")
+		void store(List<Integer> numbers) throws InterruptedException {
+			if (numbers.stream().anyMatch(this.fails::test)) {
+				throw new IllegalStateException("The handler is broken");
 			}
 			this.batches.add(numbers);
+			this.database.await();
+		}
+
+		List<Integer> stored(IntPredicate chosen) {
+			return this.batches.stream().flatMap(List::stream).filter(chosen::test).toList();
 		}
 
 	}

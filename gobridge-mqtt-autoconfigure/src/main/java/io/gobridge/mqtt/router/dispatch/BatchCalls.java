@@ -6,13 +6,12 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-
-import org.jspecify.annotations.Nullable;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.message.CallDelivery;
@@ -29,6 +28,7 @@ import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.transaction.DeclaredTransaction;
 import io.gobridge.mqtt.transaction.RollbackDetector;
 import io.gobridge.mqtt.transaction.UnreadableFailure;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Calls the handler of a batch route, and finds out which message of a batch has failed.
@@ -75,13 +75,14 @@ final class BatchCalls {
 		this.runner.recorder().flush();
 	}
 
+	/** Handles a batch, with the results of its {@link EarlyConversion}. */
 	@RunsOn(RunsOn.Kind.HANDLER)
-	void handle(List<RoutedDelivery> batch) {
+	void handle(List<RoutedDelivery> batch, Map<RoutedDelivery, Object> converted) {
 		boolean intercepted = batch.get(0).interception() != Interception.NONE;
 		List<RoutedDelivery> begun = batch.stream().filter(RoutedDelivery::begins).toList();
 		Deque<Element> left = new ArrayDeque<>(begun.size());
 		for (RoutedDelivery delivery : intercepted ? BatchGrouper.arrange(begun) : begun) {
-			left.add(new Element(delivery, this.runner.recorder().isSuspect(delivery)));
+			left.add(new Element(delivery, this.runner.recorder().isSuspect(delivery), converted.get(delivery)));
 		}
 		if (intercepted || left.isEmpty()) {
 			callNext(left, left.size());
@@ -118,12 +119,12 @@ final class BatchCalls {
 				Worker.current().markServed();
 			}
 			again.run();
-			taken.forEach((alone) -> this.failures.failed(alone.delivery, Objects.requireNonNull(alone.failure)));
+			taken.forEach((alone) -> alone.delivery.failed(Objects.requireNonNull(alone.failure)));
 			return;
 		}
 		RollbackDetector watch = new RollbackDetector();
 		HandlerCall call = this.runner.batch(deliveries(taken), () -> values(taken), watch);
-		this.runner.callBatch(call, this.failures.beginCall(call.first()), (none, failure) -> {
+		this.runner.callBatch(call, call.first().beginCall(), (none, failure) -> {
 			if (failure instanceof AbandonableCall.AbandonedException) {
 				beginAnew(Stream.concat(taken.stream(), left.stream()));
 			}
@@ -145,7 +146,7 @@ final class BatchCalls {
 	private void beginAnew(Stream<Element> elements) {
 		List<RoutedDelivery> rest = elements.map(Element::delivery).filter((other) -> !other.isSettled()).toList();
 		if (!rest.isEmpty()) {
-			Worker.then(() -> RoutedDelivery.abortOnError(rest, () -> handle(rest)));
+			Worker.then(() -> RoutedDelivery.abortOnError(rest, () -> handle(rest, Map.of())));
 		}
 	}
 
@@ -180,8 +181,8 @@ final class BatchCalls {
 
 	/** Each has its retries before the next one fails. */
 	private void fail(List<RoutedDelivery> deliveries, Supplier<Throwable> failure) {
-		Worker.thenEach(deliveries, (delivery) -> RoutedDelivery.abortOnError(List.of(delivery),
-				() -> this.failures.failed(delivery, failure.get())));
+		Worker.thenEach(deliveries,
+				(delivery) -> RoutedDelivery.abortOnError(List.of(delivery), () -> delivery.failed(failure.get())));
 	}
 
 	/**
@@ -191,7 +192,7 @@ final class BatchCalls {
 	private void readAhead(Deque<Element> left) {
 		List<Element> elements = left.stream().filter((element) -> !element.suspect).toList();
 		// A converter may wait for a dependency too.
-		CallScope scope = this.failures.beginCall(left.element().delivery);
+		CallScope scope = left.element().delivery.beginCall();
 		this.runner.prepare(deliveries(elements), () -> read(elements), scope, (none, failure) -> {
 			if (failure instanceof AbandonableCall.AbandonedException) {
 				beginAnew(left.stream());
@@ -264,7 +265,7 @@ final class BatchCalls {
 				break;
 			}
 			Element next = left.remove();
-			if (this.failures.turnsAway(next.delivery) || !next.delivery.begins()) {
+			if ((!next.delivery.isRedriven() && this.failures.turnsAway(next.delivery)) || !next.delivery.begins()) {
 				continue;
 			}
 			boolean alone = this.failures.waits().runsAlone(next.delivery);
@@ -318,7 +319,7 @@ final class BatchCalls {
 			callNext(left, together);
 		});
 		if (known) {
-			this.failures.failed(part.get(handled).delivery, cause);
+			part.get(handled).delivery.failed(cause);
 		}
 	}
 
@@ -343,7 +344,11 @@ final class BatchCalls {
 		/** Why it cannot be read. */
 		private @Nullable Throwable failure;
 
-		Element(RoutedDelivery delivery, boolean suspect) {
+		/** The result of an early conversion, which only the first reading may use. */
+		private @Nullable Object converted;
+
+		Element(RoutedDelivery delivery, boolean suspect, @Nullable Object converted) {
+			this.converted = converted;
 			this.delivery = delivery;
 			this.suspect = suspect;
 		}
@@ -352,7 +357,8 @@ final class BatchCalls {
 		@Nullable Throwable read(BatchRouteHandler handler, @Nullable TransactionalHandler transactional) {
 			try {
 				if (this.value == null) {
-					MqttDelivery message = CallDelivery.of(this.delivery.delivery());
+					MqttDelivery message = CallDelivery.of(this.delivery.delivery(), this.converted);
+					this.converted = null;
 					this.value = (transactional != null)
 							? transactional.read(message, new AttemptAcknowledgment(this.delivery))
 							: handler.read(message);

@@ -246,8 +246,8 @@ public final class CallRunner {
 		if (this.transactional != null) {
 			// The RollbackDetector is not needed here, since the engine begins this
 			// transaction itself and knows whether it commits.
-			TransactionalHandler.Committed committed = this.transactional
-				.handle(values.stream().map(TransactedMessage.class::cast).toList(), false);
+			TransactionalHandler.Committed committed = this.transactional.handle(
+					values.stream().map(TransactedMessage.class::cast).toList(), call.first().isRedrivenByOperator());
 			call.committed(committed.verdicts());
 			return committed.replies();
 		}

@@ -26,6 +26,8 @@ final class LaneBatch extends LaneCollector {
 
 	private final BatchTiming timing;
 
+	private final EarlyConversion early;
+
 	/** Guarded by the lock, like the fields below. */
 	private SessionLoop.Cancellable timer = () -> {
 	};
@@ -48,10 +50,11 @@ final class LaneBatch extends LaneCollector {
 	/** There is nothing more to wait for. */
 	private boolean finishing;
 
-	LaneBatch(Lane lane, BatchCalls calls, BatchTiming timing) {
+	LaneBatch(Lane lane, BatchCalls calls, BatchTiming timing, EarlyConversion early) {
 		super(lane);
 		this.calls = calls;
 		this.timing = timing;
+		this.early = early;
 		this.full = timing::isFull;
 	}
 
@@ -118,7 +121,13 @@ final class LaneBatch extends LaneCollector {
 		List<RoutedDelivery> batch = take();
 		if (!batch.isEmpty()) {
 			Worker.then(this.timing::handled);
-			RoutedDelivery.abortOnError(batch, () -> this.calls.handle(batch));
+			RoutedDelivery.abortOnError(batch, () -> {
+				Map<RoutedDelivery, Object> converted = this.early.end();
+				if (batch.size() == this.calls.batch().size()) {
+					this.early.beginBehind(batch);
+				}
+				this.calls.handle(batch, converted);
+			});
 		}
 	}
 
@@ -167,6 +176,7 @@ final class LaneBatch extends LaneCollector {
 
 	@Override
 	void purge() {
+		this.early.end();
 		this.lock.run(() -> {
 			this.waiting.removeIf(RoutedDelivery::stale);
 			this.groupSizes.clear();

@@ -42,6 +42,8 @@ public final class RedriveSource implements Settlement, Recovery {
 	/** The id of the dead letter or the stored retry. */
 	private final String id;
 
+	private final RouteDispatch dispatch;
+
 	private final CallRunner runner;
 
 	private final RoutedDelivery routed;
@@ -59,6 +61,7 @@ public final class RedriveSource implements Settlement, Recovery {
 		this.open = open;
 		this.id = id;
 		this.origin = origin;
+		this.dispatch = dispatch;
 		this.runner = dispatch.runner();
 		this.progress = new DeliveryProgress(attempts, false);
 		this.routed = new RoutedDelivery(this.runner, this, this::call, delivery, this, Arrival.NONE);
@@ -104,10 +107,11 @@ public final class RedriveSource implements Settlement, Recovery {
 					"Route '" + paused.route().id() + "' is paused. Resume it, and redrive again"));
 	}
 
-	/** With a smaller window, each batch of a bulk run would wait for its timeout. */
+	/** Returns how many dead letters a bulk run needs to fill the routes' batches. */
 	public static int window(@Nullable String route, List<RouteDispatch> matching) {
 		return takers(route, matching).stream()
-			.mapToInt((taker) -> WINDOW.of(taker.route().definition(), taker.route().lanes()))
+			.mapToInt((taker) -> taker.batches().isEmpty() ? WINDOW.least()
+					: WINDOW.of(taker.route().definition(), taker.route().lanes()))
 			.min()
 			.orElse(WINDOW.least());
 	}
@@ -243,7 +247,7 @@ public final class RedriveSource implements Settlement, Recovery {
 		// records the end of the previous call, so that a crash in this call does not
 		// make the previous message a suspect.
 		this.runner.recorder().flush();
-		delivery.handle();
+		this.dispatch.redeliver(delivery);
 	}
 
 	/**

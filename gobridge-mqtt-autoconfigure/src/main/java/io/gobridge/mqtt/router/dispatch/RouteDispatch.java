@@ -41,7 +41,13 @@ public final class RouteDispatch {
 	/** One for each lane of a batch route, so that a topic never spans two. */
 	private final List<LaneBatch> batches = new ArrayList<>(0);
 
-	/** Those batches, or one for each lane of a route that shares transactions. */
+	/** One for each lane of a batch route. */
+	private final List<RedriveBatch> redrives = new ArrayList<>(0);
+
+	/**
+	 * Those batches and then those redrives, or one for each lane of a route that shares
+	 * transactions.
+	 */
 	private final List<LaneCollector> collectors = new ArrayList<>(0);
 
 	private final HandlerLife life;
@@ -72,8 +78,12 @@ public final class RouteDispatch {
 		TransactionalHandler transactional = route.registration().transactionalHandler();
 		if (route.definition().handler() instanceof BatchRouteHandler batched) {
 			BatchCalls calls = new BatchCalls(this.runner, failures, batched);
-			route.allLanes().forEach((lane) -> this.batches.add(new LaneBatch(lane, calls, timing)));
+			route.allLanes()
+				.forEach((lane) -> this.batches
+					.add(new LaneBatch(lane, calls, timing, new EarlyConversion(lane, this.runner, batched))));
+			route.allLanes().forEach((lane) -> this.redrives.add(new RedriveBatch(lane, calls)));
 			this.collectors.addAll(this.batches);
+			this.collectors.addAll(this.redrives);
 		}
 		else if (transactional != null && route.definition().transactionSize() > 1) {
 			route.allLanes()
@@ -320,6 +330,16 @@ public final class RouteDispatch {
 		}
 	}
 
+	/** The lane has reached a dead letter or a stored retry. */
+	void redeliver(RoutedDelivery delivery) {
+		if (this.redrives.isEmpty() || !delivery.isRedrivenByOperator()) {
+			delivery.handle();
+		}
+		else {
+			intercept(delivery, this.redrives.get(this.route.laneIndex(delivery.delivery().topic()))::add);
+		}
+	}
+
 	private void callAlone(RoutedDelivery delivery) {
 		if (delivery.begins() && !this.failures.waits().holdsBack(delivery)) {
 			delivery.handle();
@@ -343,7 +363,7 @@ public final class RouteDispatch {
 				delivery.discarded();
 			}
 			else if (failure != null) {
-				this.failures.failed(delivery, failure);
+				delivery.failed(failure);
 			}
 			else if (!delivery.isWithdrawn()) {
 				if (delivery.interception() == Interception.SKIPPED) {

@@ -251,13 +251,21 @@ public final class RoutedDelivery implements LaneTask, DeferredAcknowledgment.Ta
 
 	/** Calls the handler, and settles or recovers according to the outcome. */
 	void handle() {
-		this.runner.callSingle(this, this.recovery.beginCall(this), false, this::ended);
+		this.runner.callSingle(this, beginCall(), false, this::ended);
+	}
+
+	CallScope beginCall() {
+		return this.recovery.beginCall(this);
+	}
+
+	void failed(Throwable failure) {
+		this.recovery.failed(this, failure);
 	}
 
 	/** Its call has ended, as {@link CallRunner.Outcome} tells. */
 	void ended(@Nullable CompletionStage<?> stage, @Nullable Throwable failure) {
 		if (failure != null) {
-			this.recovery.failed(this, failure);
+			failed(failure);
 		}
 		else if (stage != null) {
 			CompletableFuture<Void> unfinished = this.work;
@@ -725,7 +733,7 @@ public final class RoutedDelivery implements LaneTask, DeferredAcknowledgment.Ta
 	/**
 	 * Only an operator, and no stored retry, decides that a reused key is a new message.
 	 */
-	boolean isRedrivenByOperator() {
+	public boolean isRedrivenByOperator() {
 		return this.settlement != null && this.settlement.origin() == Settlement.Origin.REDRIVE;
 	}
 

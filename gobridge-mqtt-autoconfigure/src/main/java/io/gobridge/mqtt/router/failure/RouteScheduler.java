@@ -128,7 +128,8 @@ public final class RouteScheduler implements KeyWaits {
 
 	@Override
 	public boolean runsAlone(RoutedDelivery delivery) {
-		if (!isolates(delivery)) {
+		// Every dead letter's key has failed, and a redrive says that this is mended.
+		if (!isolates(delivery) || delivery.isRedrivenByOperator()) {
 			return false;
 		}
 		String key = key(delivery);

@@ -1,0 +1,59 @@
+package io.gobridge.mqtt.router.dispatch;
+
+import java.util.List;
+import java.util.Map;
+
+import io.gobridge.mqtt.router.lane.Lane;
+
+/**
+ * Makes batches of the dead letters that wait in one lane of a batch route. It waits for
+ * no further ones, and takes no live message, which a failed redrive would repeat.
+ */
+final class RedriveBatch extends LaneCollector {
+
+	private final BatchCalls calls;
+
+	/** Bytes that the waiting messages will inflate to. Guarded by the lock. */
+	private long inflated;
+
+	RedriveBatch(Lane lane, BatchCalls calls) {
+		super(lane);
+		this.calls = calls;
+	}
+
+	@Override
+	void add(RoutedDelivery delivery) {
+		if (delivery.interception() == Interception.SKIPPED) {
+			delivery.skips();
+			return;
+		}
+		int inflatedSize = this.calls.content().inflatedSize(delivery.delivery());
+		boolean full = this.lock.get(() -> {
+			this.inflated = (this.waiting.isEmpty() ? 0 : this.inflated) + inflatedSize;
+			this.waiting.add(delivery);
+			return this.waiting.size() >= this.calls.batch().size()
+					|| this.inflated >= this.calls.content().maxInflatedTotal();
+		});
+		if (full || delivery.interception().hasFailed() || !this.lane.hasNext()) {
+			reached();
+		}
+		else {
+			ask();
+			if (this.lane.isStopped()) {
+				discarded();
+			}
+		}
+	}
+
+	@Override
+	void reached() {
+		List<RoutedDelivery> batch = take();
+		if (batch.isEmpty()) {
+			this.calls.flushProgress();
+		}
+		else {
+			RoutedDelivery.abortOnError(batch, () -> this.calls.handle(batch, Map.of()));
+		}
+	}
+
+}
