@@ -37,8 +37,12 @@ record BootContender(String id, List<Class<?>> sources, List<String> properties)
 	}
 
 	BootContender withoutStarter() {
+		return with("gobridge.mqtt.enabled=false");
+	}
+
+	BootContender with(String property) {
 		return new BootContender(this.id, this.sources,
-				Stream.concat(this.properties.stream(), Stream.of("gobridge.mqtt.enabled=false")).toList());
+				Stream.concat(this.properties.stream(), Stream.of(property)).toList());
 	}
 
 	@Override

@@ -73,7 +73,8 @@ final class InterfaceComparison {
 
 	private void requests(Input... inputs) throws Exception {
 		for (Input input : inputs) {
-			compare("Request and reply", input, List.of(false, true), (starter) -> new RequestTrack(starter, input));
+			compare("Request and reply", input, List.of(Contenders.HIVEMQ, "resilient", "none"),
+					(client) -> new RequestTrack(client, input));
 		}
 	}
 

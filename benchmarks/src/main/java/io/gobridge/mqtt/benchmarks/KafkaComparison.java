@@ -107,8 +107,7 @@ final class KafkaComparison {
 			Bridge bridge = startBridge(name, "is ACTIVE",
 					(port) -> sample("bridge", name, "--gobridge.mqtt.url=mqtt://127.0.0.1:" + port, "--server.port=0",
 							"--gobridge.mqtt.store.path=" + this.testbed.newDirectory(name),
-							"--gobridge.mqtt.session.receive-maximum=" + window,
-							"--gobridge.mqtt.inbox.route-window=" + window));
+							"--gobridge.mqtt.session.receive-maximum=" + window));
 			tracks.add(new ForwardingTrack(name, bridge, this.kafka, window));
 			tracks.add(new ForwardingTrack("hivemq-" + window, byHand, this.kafka, window));
 		}

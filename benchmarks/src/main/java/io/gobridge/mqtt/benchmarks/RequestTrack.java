@@ -33,13 +33,14 @@ final class RequestTrack extends RateTrack {
 
 	private final Function<byte[], CompletableFuture<byte[]>> requester;
 
-	RequestTrack(boolean starter, Input input) throws Exception {
-		super(starter ? "request" : Contenders.HIVEMQ);
+	/** Takes the name of the peer, or the preset of the starter's responder. */
+	RequestTrack(String client, Input input) throws Exception {
+		super(client);
 		this.input = input;
 		this.broker = Mosquitto.start();
 		try {
 			Contender.Broker address = new Contender.Broker(this.broker.port(), 1, RateComparison.RECEIVE_MAXIMUM);
-			this.requester = starter ? startStarter(address) : startPeer(address);
+			this.requester = client.equals(Contenders.HIVEMQ) ? startPeer(address) : startStarter(address);
 		}
 		catch (Exception ex) {
 			disconnect();
@@ -48,7 +49,9 @@ final class RequestTrack extends RateTrack {
 	}
 
 	private Function<byte[], CompletableFuture<byte[]>> startStarter(Contender.Broker address) throws IOException {
-		this.clients.add(BootContender.of("responder", Responder.class).start(address, new Tally(0)));
+		this.clients.add(BootContender.of("responder", Responder.class)
+			.with("gobridge.mqtt.preset=" + id())
+			.start(address, new Tally(0)));
 		BootContender.Running application = BootContender.of("requester").start(address, new Tally(0));
 		this.clients.add(application);
 		MqttTemplate template = application.context().getBean(MqttTemplate.class);
