@@ -16,6 +16,7 @@ import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.json.BasicJsonParser;
 import org.springframework.core.io.UrlResource;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * The properties that the configuration metadata lists as removed, which is a deprecation
@@ -29,7 +30,7 @@ public final class RemovedKeys {
 	private static final int ROOT_LENGTH = KnownKeys.ROOT.getNumberOfElements();
 
 	/** The reason for each removal, by the letters of the key below the root. */
-	private static final Map<String, String> REASONS = read();
+	private static final SingletonSupplier<Map<String, String>> REASONS = SingletonSupplier.of(RemovedKeys::read);
 
 	private RemovedKeys() {
 	}
@@ -45,12 +46,17 @@ public final class RemovedKeys {
 
 	static @Nullable String reason(ConfigurationPropertyName name, boolean variable) {
 		List<String> words = KnownKeys.words(name, ROOT_LENGTH);
-		String reason = REASONS.get(String.join("", words));
+		// Reading the metadata of all libraries would slow down every start.
+		if (KnownKeys.of(MqttProperties.class).find(words) != null) {
+			return null;
+		}
+		String reason = REASONS.obtain().get(String.join("", words));
 		boolean ofRoute = words.indexOf("routes") == 0;
 		if (ofRoute || words.indexOf(MapEntries.SESSIONS) == 0) {
 			// In an environment variable, the entry's name may have several words.
 			for (int from = 2; reason == null && from < words.size() && (variable || from == 2); from++) {
-				reason = REASONS.get((ofRoute ? "route" : "") + String.join("", words.subList(from, words.size())));
+				reason = REASONS.obtain()
+					.get((ofRoute ? "route" : "") + String.join("", words.subList(from, words.size())));
 			}
 		}
 		return reason;
