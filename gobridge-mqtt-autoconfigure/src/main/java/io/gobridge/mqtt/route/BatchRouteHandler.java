@@ -28,10 +28,11 @@ public interface BatchRouteHandler extends MqttRouteHandler {
 
 	/**
 	 * Returns the part of {@link #read} that may run earlier, on another thread. Its
-	 * result reaches {@code read} in a {@code CallDelivery}.
-	 * @return {@code null} if there is none, as when the application has a converter
+	 * result reaches {@code read} in a {@code CallDelivery}, and is {@code null} if it
+	 * declines.
+	 * @return {@code null} if there is no such part
 	 */
-	default @Nullable Function<MqttDelivery, Object> earlyConverter() {
+	default @Nullable Function<MqttDelivery, @Nullable Object> earlyConverter() {
 		return null;
 	}
 

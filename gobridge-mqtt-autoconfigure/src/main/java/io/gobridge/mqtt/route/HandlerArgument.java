@@ -21,7 +21,7 @@ interface HandlerArgument {
 	@Nullable Object resolve(HandlerInvocation invocation) throws Exception;
 
 	/** See {@link BatchRouteHandler#earlyConverter()}. */
-	default @Nullable Function<MqttDelivery, Object> earlyConverter() {
+	default @Nullable Function<MqttDelivery, @Nullable Object> earlyConverter() {
 		return null;
 	}
 

@@ -178,7 +178,7 @@ final class HandlerMethod {
 	}
 
 	/** See {@link BatchRouteHandler#earlyConverter()}. */
-	@Nullable Function<MqttDelivery, Object> earlyConverter() {
+	@Nullable Function<MqttDelivery, @Nullable Object> earlyConverter() {
 		return (this.payloadIndex >= 0) ? this.arguments[this.payloadIndex].earlyConverter() : null;
 	}
 

@@ -150,7 +150,7 @@ record HandlerMethodRouteHandler(HandlerMethod method, ReturnValueHandler result
 		}
 
 		@Override
-		public @Nullable Function<MqttDelivery, Object> earlyConverter() {
+		public @Nullable Function<MqttDelivery, @Nullable Object> earlyConverter() {
 			return this.method.earlyConverter();
 		}
 

@@ -307,8 +307,10 @@ record PayloadArguments(HandlerMethodSettings settings, boolean beanValidation, 
 		}
 
 		@Override
-		public @Nullable Function<MqttDelivery, Object> earlyConverter() {
-			return this.conversion.hasOwnConverter() ? null : (delivery) -> new Converted(this, read(delivery));
+		public Function<MqttDelivery, @Nullable Object> earlyConverter() {
+			// The references in CBOR may need room that only a lane can borrow.
+			return (delivery) -> (this.conversion.hasOwnConverter() || ContentTypes.isCbor(delivery.contentType()))
+					? null : new Converted(this, read(delivery));
 		}
 
 		private record Converted(Jackson reader, @Nullable Object value) {

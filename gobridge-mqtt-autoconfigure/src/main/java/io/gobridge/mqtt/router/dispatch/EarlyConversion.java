@@ -8,7 +8,6 @@ import java.util.function.Function;
 
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.BatchRouteHandler;
-import io.gobridge.mqtt.route.payload.ContentTypes;
 import io.gobridge.mqtt.router.lane.Lane;
 import io.gobridge.mqtt.router.lane.LaneTask;
 import io.gobridge.mqtt.runtime.Overdraft;
@@ -25,7 +24,7 @@ final class EarlyConversion {
 
 	private final CallRunner runner;
 
-	private final BatchRouteHandler handler;
+	private final @Nullable Function<MqttDelivery, @Nullable Object> converter;
 
 	/** Keeps a conversion that hangs from taking a further thread for each batch. */
 	private final AtomicBoolean running = new AtomicBoolean();
@@ -35,7 +34,7 @@ final class EarlyConversion {
 	EarlyConversion(Lane lane, CallRunner runner, BatchRouteHandler handler) {
 		this.lane = lane;
 		this.runner = runner;
-		this.handler = handler;
+		this.converter = handler.earlyConverter();
 	}
 
 	/**
@@ -43,12 +42,10 @@ final class EarlyConversion {
 	 * context of interceptors, and lanes that take turns are limited in their threads.
 	 */
 	void beginBehind(List<RoutedDelivery> batch) {
-		if (batch.getFirst().interception() != Interception.NONE || this.runner.route().takesTurns()
-				|| !this.lane.hasNext()) {
-			return;
-		}
-		Function<MqttDelivery, Object> converter = this.handler.earlyConverter();
-		if (converter != null && this.running.compareAndSet(false, true)) {
+		Function<MqttDelivery, @Nullable Object> converter = this.converter;
+		if (converter != null && batch.getFirst().interception() == Interception.NONE
+				&& !this.runner.route().takesTurns() && this.lane.hasNext()
+				&& this.running.compareAndSet(false, true)) {
 			Map<RoutedDelivery, Object> next = new ConcurrentHashMap<>(batch.size());
 			this.values = next;
 			this.lane.execute(() -> {
@@ -65,7 +62,7 @@ final class EarlyConversion {
 		}
 	}
 
-	private void convert(List<RoutedDelivery> batch, Function<MqttDelivery, Object> converter,
+	private void convert(List<RoutedDelivery> batch, Function<MqttDelivery, @Nullable Object> converter,
 			Map<RoutedDelivery, Object> next) {
 		// A crash here would be counted against a suspect that is in the handler.
 		CallRecorder journal = this.runner.recorder();
@@ -76,13 +73,13 @@ final class EarlyConversion {
 		for (LaneTask task : this.lane.peek(batch.size())) {
 			if (task instanceof RoutedDelivery waiting) {
 				bytes += waiting.delivery().payload().length;
-				// Large payloads and CBOR's references need room that only a lane
-				// borrows.
-				if (this.values != next || Overdraft.isLarge(bytes) || journal.isSuspect(waiting)
-						|| ContentTypes.isCbor(waiting.delivery().contentType())) {
+				// Large payloads need room that only a lane can borrow.
+				boolean wanted = this.values == next && !Overdraft.isLarge(bytes) && !journal.isSuspect(waiting);
+				Object value = wanted ? converter.apply(waiting.delivery()) : null;
+				if (value == null) {
 					return;
 				}
-				next.put(waiting, converter.apply(waiting.delivery()));
+				next.put(waiting, value);
 			}
 		}
 	}
