@@ -101,7 +101,7 @@ final class DistanceComparison {
 			this.rounds.addFastest(title, faster, peers);
 			match.ours()
 				.forEach((setup) -> this.targets
-					.add(new Target(title, setup.name(), faster, setup.isReplicated() ? 92 : 100)));
+					.add(new Target(title, setup.name(), faster, setup.isReplicated() ? 95 : 100)));
 		}
 	}
 

@@ -83,16 +83,10 @@ final class SessionCountComparison {
 		String stops = String.format(Locale.ROOT, "%s %.1f s | %.1f s | %.1f s | %d | ", row, start, handover,
 				stop.get(), sites.directTakeovers());
 
-		double[] kills = new double[this.testbed.options().kills()];
-		Instance leader = second;
-		for (int kill = 0; kill < kills.length; kill++) {
-			Instance standby = sites.startStandby();
-			kills[kill] = kill(sites, leader, standby);
-			sites.verify();
-			leader = standby;
-		}
-		this.changes.add(stops + spread(kills, "s") + " |");
-		this.peaks.add(row + killUnderTraffic(sites, leader));
+		Instance third = sites.startStandby();
+		this.changes.add(stops + String.format(Locale.ROOT, "%.1f s |", kill(sites, second, third)));
+		sites.verify();
+		this.peaks.add(row + killsUnderTraffic(sites, third));
 		this.rates.add(row + " " + spread(bursts(sites), "rows/s") + " |");
 	}
 
@@ -115,22 +109,35 @@ final class SessionCountComparison {
 		return secondsSince(killed);
 	}
 
-	private String killUnderTraffic(SiteDeployment sites, Instance leader) throws Exception {
-		Instance standby = sites.startStandby();
-		long margin = this.testbed.options().common().runTime().toMillis();
-		try (Peak threads = new Peak(() -> standby.process().status("Threads"))) {
-			double seconds = sites.underTraffic(() -> {
-				// The time under traffic before and after the kill is an input of the
-				// measurement.
-				Thread.sleep(margin);
-				double takeover = kill(sites, leader, standby);
-				Thread.sleep(margin);
-				return takeover;
-			});
-			sites.verify();
-			return String.format(Locale.ROOT, " %.1f s | %,d | %,d MiB |", seconds, threads.finish(),
-					standby.process().status("VmHWM") >> 10);
+	private String killsUnderTraffic(SiteDeployment sites, Instance first) throws Exception {
+		int kills = this.testbed.options().kills();
+		double[] seconds = new double[kills];
+		double[] threads = new double[kills];
+		double[] memory = new double[kills];
+		Instance leader = first;
+		for (int kill = 0; kill < kills; kill++) {
+			Instance standby = sites.startStandby();
+			try (Peak peak = new Peak(() -> standby.process().status("Threads"))) {
+				seconds[kill] = killUnderTraffic(sites, leader, standby);
+				sites.verify();
+				threads[kill] = peak.finish();
+			}
+			memory[kill] = standby.process().status("VmHWM") >> 10;
+			leader = standby;
 		}
+		return " " + spread(seconds, "s") + " | " + spread(threads, "threads") + " | " + spread(memory, "MiB") + " |";
+	}
+
+	private double killUnderTraffic(SiteDeployment sites, Instance leader, Instance standby) throws Exception {
+		long margin = this.testbed.options().common().runTime().toMillis();
+		return sites.underTraffic(() -> {
+			// The time under traffic before and after the kill is an input of the
+			// measurement.
+			Thread.sleep(margin);
+			double takeover = kill(sites, leader, standby);
+			Thread.sleep(margin);
+			return takeover;
+		});
 	}
 
 	/** Measures the idle instances, and returns the result table's cells for each. */
