@@ -32,6 +32,7 @@ public final class CallDelivery implements DeliveryView {
 		return new CallDelivery(originalOf(delivery), converted);
 	}
 
+	/** Returns the result of an early conversion that a view carries. */
 	public static @Nullable Object convertedOf(MqttDelivery delivery) {
 		return (delivery instanceof CallDelivery view) ? view.converted : null;
 	}
