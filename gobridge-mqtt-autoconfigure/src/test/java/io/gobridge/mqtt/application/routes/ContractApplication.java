@@ -46,6 +46,7 @@ final class ContractApplication implements AutoCloseable {
 		this.context = TestApplication.of(Beans.class)
 			.properties("management.tracing.sampling.probability=1.0", "gobridge.mqtt.url=" + this.line.url(),
 					"gobridge.mqtt.client-id=contract", "gobridge.mqtt.preset=none", "gobridge.mqtt." + property,
+					"gobridge.mqtt.inbox.route-window=192",
 					// The following properties only shorten the waits.
 					"gobridge.mqtt.route.retry.initial-interval=1ms", "gobridge.mqtt.route.max-redeliveries=1",
 					"gobridge.mqtt.route.retry-later.initial-interval=50ms",
