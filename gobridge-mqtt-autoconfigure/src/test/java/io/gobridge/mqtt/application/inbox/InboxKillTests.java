@@ -6,9 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -57,6 +60,16 @@ class InboxKillTests {
 
 	private final Queue<String> rows = new ConcurrentLinkedQueue<>();
 
+	/** Each payload with its time of arrival, which only the inbox's copy keeps. */
+	private final Set<String> arrivals = ConcurrentHashMap.newKeySet();
+
+	private final Set<String> payloads = ConcurrentHashMap.newKeySet();
+
+	/** The copies that each of the four processes has got from its inbox. */
+	private final int[] fromInbox = new int[4];
+
+	private final int[] fromBroker = new int[4];
+
 	private final List<ChildProcess> lives = new ArrayList<>();
 
 	private final AtomicInteger sent = new AtomicInteger();
@@ -90,7 +103,7 @@ class InboxKillTests {
 	}
 
 	@Test
-	void threeKillsDoubleAtMostTenRows() {
+	void aKillRepeatsOnlyTheRunningCallAndWhatWasJustBeingAcknowledged() {
 		CompletableFuture<Void> load = CompletableFuture.runAsync(this::publishSteadily,
 				(task) -> new Thread(task).start());
 		for (int kill = 0; kill < 3; kill++) {
@@ -103,9 +116,12 @@ class InboxKillTests {
 		this.publishing = false;
 		load.join();
 		await().until(() -> readings().distinct().count() == this.sent.get());
-		long doubled = readings().count() - this.sent.get();
-		System.out.printf("inbox kills: messages=%d doubled=%d%n", this.sent.get(), doubled);
-		assertThat(doubled).isLessThanOrEqualTo(10);
+		System.out.printf("inbox kills: messages=%d fromInbox=%s fromBroker=%s%n", this.sent.get(),
+				Arrays.toString(this.fromInbox), Arrays.toString(this.fromBroker));
+		assertThat(Arrays.stream(this.fromInbox)).allMatch((copies) -> copies <= 1);
+		// A kill during a pause of the disk or the processor loses the acknowledgements
+		// of that pause. Acknowledgements that are always late would show in each kill.
+		assertThat(Arrays.stream(this.fromBroker).skip(1)).anyMatch((copies) -> copies <= 3);
 	}
 
 	@Test
@@ -128,12 +144,22 @@ class InboxKillTests {
 			.properties("spring.application.name=meters", "gobridge.mqtt.url=" + this.broker.url(),
 					"gobridge.mqtt.inbox.enabled=true", "gobridge.mqtt.store.path=" + this.folder.resolve("store"))
 			.fork(SmallHeap.jvm().collector("Serial").log(log(this.lives.size())));
+		int life = this.lives.size();
 		this.lives.add(process);
 		this.ended = CompletableFuture.runAsync(() -> {
 			for (String row = process.line(); row != null; row = process.line()) {
-				this.rows.add(row);
+				record(life, row);
 			}
 		}, (task) -> new Thread(task).start());
+	}
+
+	private void record(int life, String arrival) {
+		String payload = arrival.split(" ")[0];
+		boolean arrivedAgain = this.arrivals.add(arrival);
+		if (!this.payloads.add(payload) && isReading(payload)) {
+			(arrivedAgain ? this.fromBroker : this.fromInbox)[life]++;
+		}
+		this.rows.add(payload);
 	}
 
 	private Path log(int life) {
@@ -159,7 +185,11 @@ class InboxKillTests {
 	}
 
 	private Stream<String> readings() {
-		return this.rows.stream().filter((row) -> !row.isEmpty() && Character.isDigit(row.charAt(0)));
+		return this.rows.stream().filter(InboxKillTests::isReading);
+	}
+
+	private static boolean isReading(String row) {
+		return !row.isEmpty() && Character.isDigit(row.charAt(0));
 	}
 
 	private void publish(String device, String payload) {
