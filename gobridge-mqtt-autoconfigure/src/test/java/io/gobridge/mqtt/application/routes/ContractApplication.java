@@ -42,17 +42,17 @@ final class ContractApplication implements AutoCloseable {
 
 	private final ConfigurableApplicationContext context;
 
-	ContractApplication(String property, Path store) {
+	ContractApplication(Path store, String... keys) {
 		this.context = TestApplication.of(Beans.class)
 			.properties("management.tracing.sampling.probability=1.0", "gobridge.mqtt.url=" + this.line.url(),
-					"gobridge.mqtt.client-id=contract", "gobridge.mqtt.preset=none", "gobridge.mqtt." + property,
-					"gobridge.mqtt.inbox.route-window=192",
+					"gobridge.mqtt.client-id=contract", "gobridge.mqtt.preset=none",
 					// The following properties only shorten the waits.
 					"gobridge.mqtt.route.retry.initial-interval=1ms", "gobridge.mqtt.route.max-redeliveries=1",
 					"gobridge.mqtt.route.retry-later.initial-interval=50ms",
 					"gobridge.mqtt.reconnect.initial-delay=20ms", "gobridge.mqtt.reconnect.max-delay=100ms",
 					"gobridge.mqtt.shutdown.drain-timeout=1s")
 			.mqtt("store.path=" + store)
+			.mqtt(keys)
 			.start()
 			.context();
 		awaitActive();

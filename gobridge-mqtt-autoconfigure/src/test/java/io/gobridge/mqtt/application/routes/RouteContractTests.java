@@ -110,7 +110,7 @@ class RouteContractTests {
 
 	@BeforeParameterizedClassInvocation
 	static void start(Source source, @TempDir Path store) {
-		application = new ContractApplication(source.property, store);
+		application = new ContractApplication(store, source.keys);
 	}
 
 	@AfterParameterizedClassInvocation
@@ -854,12 +854,13 @@ class RouteContractTests {
 
 	enum Source {
 
-		BROKER("inbox.enabled=false"), INBOX("inbox.enabled=true"), PRESET("preset=resilient");
+		BROKER("inbox.enabled=false"), INBOX("inbox.enabled=true", "inbox.route-window=192"),
+		PRESET("preset=resilient", "inbox.route-window=192");
 
-		private final String property;
+		private final String[] keys;
 
-		Source(String property) {
-			this.property = property;
+		Source(String... keys) {
+			this.keys = keys;
 		}
 
 		boolean hasInbox() {
