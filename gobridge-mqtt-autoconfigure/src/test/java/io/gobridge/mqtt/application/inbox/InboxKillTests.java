@@ -103,7 +103,7 @@ class InboxKillTests {
 	}
 
 	@Test
-	void aKillRepeatsOnlyTheRunningCallAndWhatWasJustBeingAcknowledged() {
+	void threeKillsDoubleAtMostTenRows() {
 		CompletableFuture<Void> load = CompletableFuture.runAsync(this::publishSteadily,
 				(task) -> new Thread(task).start());
 		for (int kill = 0; kill < 3; kill++) {
@@ -119,9 +119,7 @@ class InboxKillTests {
 		System.out.printf("inbox kills: messages=%d fromInbox=%s fromBroker=%s%n", this.sent.get(),
 				Arrays.toString(this.fromInbox), Arrays.toString(this.fromBroker));
 		assertThat(Arrays.stream(this.fromInbox)).allMatch((copies) -> copies <= 1);
-		// A kill during a pause of the disk or the processor loses the acknowledgements
-		// of that pause. Acknowledgements that are always late would show in each kill.
-		assertThat(Arrays.stream(this.fromBroker).skip(1)).anyMatch((copies) -> copies <= 3);
+		assertThat(readings().count() - this.sent.get()).isLessThanOrEqualTo(10);
 	}
 
 	@Test
