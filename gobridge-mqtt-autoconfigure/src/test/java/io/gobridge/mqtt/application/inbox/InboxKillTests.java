@@ -53,6 +53,13 @@ class InboxKillTests {
 	 */
 	private static final int MAX_LAG = 900;
 
+	/**
+	 * Publishing pauses at this many unhandled messages before a kill. A pause of the
+	 * machine would otherwise cause a burst, and a kill loses all of a burst's
+	 * acknowledgements.
+	 */
+	private static final int LIVE_LAG = 2;
+
 	private static final String PROBE = "probe";
 
 	@TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -75,6 +82,8 @@ class InboxKillTests {
 	private final AtomicInteger sent = new AtomicInteger();
 
 	private volatile boolean publishing = true;
+
+	private volatile int allowedLag = MAX_LAG;
 
 	private MosquittoBroker broker;
 
@@ -110,6 +119,7 @@ class InboxKillTests {
 			awaitLiveTraffic();
 			this.lives.get(kill).kill();
 			this.ended.join();
+			this.allowedLag = MAX_LAG;
 			start();
 		}
 		awaitLiveTraffic();
@@ -166,17 +176,20 @@ class InboxKillTests {
 
 	/** Waits until the process has caught up, and has then handled a second's traffic. */
 	private void awaitLiveTraffic() {
-		for (int ahead : new int[] { 1, RATE }) {
-			String later = Integer.toString(this.sent.get() + ahead);
-			await().until(() -> this.rows.contains(later));
-		}
+		awaitReading(this.sent.get() + 1);
+		this.allowedLag = LIVE_LAG;
+		awaitReading(this.sent.get() + RATE);
+	}
+
+	private void awaitReading(int number) {
+		await().until(() -> this.payloads.contains(Integer.toString(number)));
 	}
 
 	private void publishSteadily() {
 		long interval = Duration.ofSeconds(1).dividedBy(RATE).toNanos();
 		for (long due = System.nanoTime(); this.publishing; due += interval) {
 			LockSupport.parkNanos(due - System.nanoTime());
-			if (this.sent.get() - readings().count() < MAX_LAG) {
+			if (this.sent.get() - this.payloads.stream().filter(InboxKillTests::isReading).count() < this.allowedLag) {
 				publish("good", Integer.toString(this.sent.incrementAndGet()));
 			}
 		}
