@@ -4,6 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.gobridge.mqtt.message.MqttDelivery;
@@ -42,6 +44,8 @@ class ConsoleOutageTests {
 
 	private static final int DEVICES = 10;
 
+	private static final int OUTAGE_KEYS = 5;
+
 	private static final String PROBLEM = ".problem li";
 
 	private static final Map<String, String> UNITS = Map.of("good", "kWh");
@@ -55,6 +59,8 @@ class ConsoleOutageTests {
 	private final List<ConfigurableApplicationContext> applications = new ArrayList<>();
 
 	private final List<String> handled = new CopyOnWriteArrayList<>();
+
+	private final Set<String> failedTopics = ConcurrentHashMap.newKeySet();
 
 	private volatile int failingLine;
 
@@ -150,7 +156,9 @@ class ConsoleOutageTests {
 
 	/**
 	 * Registers a route and stalls it: each device sends two messages on which the
-	 * handler throws, then a good one.
+	 * handler throws, then a good one. The second messages wait until the outage has
+	 * begun. After slow failures, the route could otherwise take one device to its good
+	 * message before it has tried the others.
 	 */
 	private void stall(String route, OnFailure onFailure) {
 		ConfigurableApplicationContext active = this.applications.get(0);
@@ -162,10 +170,12 @@ class ConsoleOutageTests {
 				.handler(this::store)
 				.build())
 			.join();
+		this.failedTopics.clear();
 		for (String payload : List.of("bad", "bad", "good")) {
 			for (int id = 0; id < DEVICES; id++) {
 				active.getBean(MqttTemplate.class).publish(route + "/" + id, payload).join();
 			}
+			await().until(() -> this.failedTopics.size() >= OUTAGE_KEYS);
 		}
 	}
 
@@ -175,6 +185,7 @@ class ConsoleOutageTests {
 		}
 		catch (NullPointerException ex) {
 			this.failingLine = ex.getStackTrace()[0].getLineNumber();
+			this.failedTopics.add(delivery.topic());
 			throw ex;
 		}
 	}
