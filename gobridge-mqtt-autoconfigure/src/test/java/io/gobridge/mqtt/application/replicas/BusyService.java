@@ -19,8 +19,8 @@ import static io.gobridge.mqtt.application.replicas.EventSize.await;
  */
 final class BusyService {
 
-	/** The readings a second. */
-	static final int RATE = 100;
+	/** The readings a second. The machine needs time to spare for a backlog. */
+	static final int RATE = Integer.getInteger("recovery.rate", 100);
 
 	private static final int CUSTOMERS = 40;
 
