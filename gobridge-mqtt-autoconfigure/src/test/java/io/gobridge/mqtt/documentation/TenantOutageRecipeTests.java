@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
@@ -79,10 +80,10 @@ class TenantOutageRecipeTests extends PresetFixture {
 						"tenants.north.url=" + prepare(this.north), "tenants.south.url=" + prepare(this.south),
 						"tenants.default.url=" + prepare(postgreSql()))
 				.run((context) -> {
-					List<HikariDataSource> pools = context.getBean(AbstractRoutingDataSource.class)
-						.getResolvedDataSources()
-						.values()
-						.stream()
+					AbstractRoutingDataSource routing = context.getBean(AbstractRoutingDataSource.class);
+					List<HikariDataSource> pools = Stream
+						.concat(routing.getResolvedDataSources().values().stream(),
+								Stream.of(routing.getResolvedDefaultDataSource()))
 						.map(HikariDataSource.class::cast)
 						.toList();
 					assertThat(pools).allMatch((pool) -> pool.getConnectionTimeout() == 1000);
