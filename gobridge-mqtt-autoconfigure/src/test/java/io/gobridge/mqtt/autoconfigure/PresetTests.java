@@ -68,7 +68,7 @@ class PresetTests {
 
 	/** Also fails if a preset starts to set a key that its release did not set. */
 	@ParameterizedTest
-	@CsvSource({ "resilient, cf3a79a6/preset.txt", "replicated, cf3a79a6/preset-replicated.txt" })
+	@CsvSource({ "resilient, 1f792a52/preset.txt", "replicated, 1f792a52/preset-replicated.txt" })
 	void equalsTheKeysOfItsRelease(String name, String file) throws IOException {
 		MqttProperties spelledOut = bind(Stream
 			.concat(Stream.of("preset=none"), Files.readAllLines(Path.of("src/test/resources/baseline", file)).stream())

@@ -63,6 +63,7 @@ final class EndpointSurface {
 		endpoints.session();
 		endpoints.deadLetters();
 		endpoints.inbox();
+		endpoints.replay();
 		endpoints.replica();
 		endpoints.provider();
 		endpoints.outage();
@@ -183,6 +184,22 @@ final class EndpointSurface {
 		call("POST " + route + "move", "slow", "{\"targetRoute\": \"heir\"}");
 		call("POST " + route + "move", "removed", "{\"targetRoute\": \"heir\"}");
 		awaitValue(SESSION, "inbox", "/inbox/operations/1/state", "COMPLETED");
+	}
+
+	/** Replays to a paused route, so that the replay still runs when it is stopped. */
+	private void replay() throws Exception {
+		String replay = "POST mqtt/inbox/routes/{id}/replay";
+		String selection = """
+				{"from": "2000-01-01T00:00:00Z", "until": "2999-01-01T00:00:00Z", "topicFilter": "slow/a"\s""";
+		awaitValue("GET mqtt/inbox/routes/{id}/backlog", "slow", "/backlog", "0");
+		send("POST mqtt/inbox/routes/{id}/pause", "slow", null);
+		call(replay, "unknown", selection + "}");
+		call(replay, "slow", "{}");
+		String token = call(replay, "slow", selection + "}").path("confirm").asString();
+		call(replay, "slow", selection + ", \"confirm\": \"" + token + "\"}");
+		call(replay, "slow", "{\"stop\": true}");
+		awaitValue("GET mqtt/inbox/routes/{id}/backlog", "slow", "/backlog", "0");
+		send("POST mqtt/inbox/routes/{id}/resume", "slow", null);
 	}
 
 	private void replica() throws Exception {

@@ -80,6 +80,7 @@ record ProbeApplication(ApplicationContext context, ScriptedBroker broker, Scrip
 						"gobridge.mqtt.sessions.exclusive.session.mode=exclusive",
 						"gobridge.mqtt.sessions.inbox.url=" + inbox.url(),
 						"gobridge.mqtt.sessions.inbox.inbox.enabled=true",
+						"gobridge.mqtt.sessions.inbox.inbox.retention=1h",
 						"gobridge.mqtt.sessions.replica.url=" + replica.url(),
 						"gobridge.mqtt.sessions.replica.preset=replicated",
 						"gobridge.mqtt.sessions.replica.dead-letter.store=none",

@@ -28,7 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class ReleaseBaselineTests {
 
-	private static final Path BASELINE = Path.of("src/test/resources/baseline/cf3a79a6");
+	private static final Path BASELINE = Path.of("src/test/resources/baseline/1f792a52");
 
 	private static final Pattern DECLARED_TYPE = Pattern
 		.compile("^(?!\\t)[^<]*?(?:class|interface|enum|record) ([A-Z]\\w*)");
@@ -72,10 +72,13 @@ class ReleaseBaselineTests {
 
 	@Test
 	void everyIntendedBreakNamesItsUpgradeStep() throws IOException {
-		List<String> changelog = Files.readAllLines(Path.of("../CHANGELOG.md"));
+		List<String> unreleased = Files.readAllLines(Path.of("../CHANGELOG.md"))
+			.stream()
+			.takeWhile((line) -> !line.startsWith("## " + BASELINE.getFileName()))
+			.toList();
 		assertThat(intendedBreaks()).allSatisfy((entry) -> {
 			assertThat(BASELINE.resolve(entry.file())).exists();
-			assertThat(changelog).contains("#### " + entry.step());
+			assertThat(unreleased).contains("#### " + entry.step());
 		});
 	}
 

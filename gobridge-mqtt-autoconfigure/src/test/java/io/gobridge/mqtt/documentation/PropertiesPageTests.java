@@ -149,7 +149,7 @@ class PropertiesPageTests {
 
 	/** Reads a preset's released keys, which PresetTests compares with the code. */
 	private static Map<String, String> preset(String file) {
-		return Snippet.read(Path.of("src/test/resources/baseline/cf3a79a6", file))
+		return Snippet.read(Path.of("src/test/resources/baseline/1f792a52", file))
 			.lines()
 			.filter((line) -> !line.startsWith("#"))
 			.map((line) -> line.split("=", 2))

@@ -37,7 +37,7 @@ final class ReleasedConsole {
 
 	ReleasedConsole(String section, ApplicationContext context) throws IOException {
 		this.context = context;
-		this.requests = Files.readAllLines(Path.of("src/test/resources/baseline/cf3a79a6/console.txt"))
+		this.requests = Files.readAllLines(Path.of("src/test/resources/baseline/1f792a52/console.txt"))
 			.stream()
 			.dropWhile((line) -> !line.equals("## " + section))
 			.skip(1)

@@ -84,12 +84,16 @@ class ReleasedConsoleTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void everyRequestAboutAnOutageKeepsItsEffect(WebStack stack, @TempDir Path store) {
-		run("outages", stack, store, () -> {
+	void everyRequestAboutAnOutageOrAReplayKeepsItsEffect(WebStack stack, @TempDir Path store) {
+		run("outages and replays", stack, store, () -> {
 			giveUpOutage("give up", "meters", "meters/");
 			register("tenant/1", "tenant/#");
 			giveUpOutage("give up by parameter", "tenant/1", "tenant/");
-		}, "gobridge.mqtt.route.isolate-failures=true");
+			this.failing = false;
+			replaySelection();
+			replayWhatWasNotDiscarded();
+			stopReplay();
+		}, "gobridge.mqtt.route.isolate-failures=true", "gobridge.mqtt.inbox.retention=1h");
 	}
 
 	private void run(String section, WebStack stack, Path store, ThrowingRunnable requests, String... properties) {
@@ -293,6 +297,51 @@ class ReleasedConsoleTests {
 		this.console.send(request, 202, offer.path("confirm").asString());
 		awaitLetters(this.packets);
 		eventually(() -> assertThat(problems().findValuesAsString("reason")).doesNotContain("OUTAGE"));
+	}
+
+	private void replaySelection() throws Exception {
+		deliver("tenant/a", "other");
+		assertHandled("tenant/1:other");
+		deliver("tenant/b", "selected");
+		assertHandled("tenant/1:selected");
+		this.console.send("replay by parameter", 202, awaitOffer("count replay by parameter", "count"));
+		assertHandled("tenant/1:selected");
+	}
+
+	private void replayWhatWasNotDiscarded() throws Exception {
+		deliver("meters/a", "kept");
+		assertHandled("meters:kept");
+		deliver("meters/b", "erased");
+		assertHandled("meters:erased");
+		this.console.send("discard handled", 202, awaitOffer("count handled", "handled"));
+		awaitOperations();
+		this.console.send("replay", 202, awaitOffer("count replay", "count"));
+		assertHandled("meters:kept");
+		awaitOperations();
+	}
+
+	private void stopReplay() throws Exception {
+		this.routes.pause("meters").join();
+		this.console.send("replay", 202, awaitOffer("count replay", "count"));
+		this.console.send("stop replay", 200);
+		awaitOperations();
+		this.routes.resume("meters").join();
+		deliver("meters/a", "behind");
+		assertHandled("meters:behind");
+	}
+
+	/** Returns the token of an offer whose field counts one message. */
+	private String awaitOffer(String request, String field) {
+		return await().atMost(Duration.ofSeconds(30))
+			.until(() -> this.console.send(request, 400), (offer) -> offer.path(field).asInt() == 1)
+			.path("confirm")
+			.asString();
+	}
+
+	private void awaitOperations() {
+		eventually(() -> assertThat(this.console.send("sessions of the leaders", 200)
+			.at("/sessions/default/inbox/operations")
+			.findValuesAsString("state")).containsOnly("COMPLETED"));
 	}
 
 	private JsonNode problems() throws Exception {
