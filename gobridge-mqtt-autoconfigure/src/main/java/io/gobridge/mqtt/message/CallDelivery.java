@@ -15,26 +15,13 @@ public final class CallDelivery implements DeliveryView {
 
 	private byte @Nullable [] correlationData;
 
-	private final @Nullable Object converted;
-
-	private CallDelivery(MqttDelivery original, @Nullable Object converted) {
+	private CallDelivery(MqttDelivery original) {
 		this.original = original;
-		this.converted = converted;
 	}
 
 	/** Returns a view for one call. */
 	public static MqttDelivery of(MqttDelivery delivery) {
-		return of(delivery, null);
-	}
-
-	/** Returns a view that carries the result of an early conversion, if there is one. */
-	public static MqttDelivery of(MqttDelivery delivery, @Nullable Object converted) {
-		return new CallDelivery(originalOf(delivery), converted);
-	}
-
-	/** Returns the result of an early conversion that a view carries. */
-	public static @Nullable Object convertedOf(MqttDelivery delivery) {
-		return (delivery instanceof CallDelivery view) ? view.converted : null;
+		return new CallDelivery(originalOf(delivery));
 	}
 
 	/** Returns the delivery behind a view, for the engine's code that only reads it. */

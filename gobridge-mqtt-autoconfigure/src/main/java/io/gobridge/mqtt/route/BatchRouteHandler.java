@@ -2,13 +2,13 @@ package io.gobridge.mqtt.route;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+
+import org.jspecify.annotations.Nullable;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.transaction.DeclaredTransaction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Handles the deliveries of a batch route together. Each is read separately first, so
@@ -25,16 +25,6 @@ public interface BatchRouteHandler extends MqttRouteHandler {
 	 */
 	@RunsOn(RunsOn.Kind.HANDLER)
 	Object read(MqttDelivery delivery) throws Exception;
-
-	/**
-	 * Returns the part of {@link #read} that may run earlier, on another thread. Its
-	 * result reaches {@code read} in a {@code CallDelivery}, and is {@code null} if it
-	 * declines.
-	 * @return {@code null} if there is no such part
-	 */
-	default @Nullable Function<MqttDelivery, @Nullable Object> earlyConverter() {
-		return null;
-	}
 
 	/**
 	 * Handles a batch.

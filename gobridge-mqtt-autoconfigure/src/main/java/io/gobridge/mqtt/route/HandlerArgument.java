@@ -1,9 +1,8 @@
 package io.gobridge.mqtt.route;
 
-import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 import io.gobridge.mqtt.message.MqttDelivery;
-import org.jspecify.annotations.Nullable;
 
 /**
  * How one parameter of a handler method gets its value. Chosen once, when the route is
@@ -19,11 +18,6 @@ interface HandlerArgument {
 	 * @throws Exception if there is none
 	 */
 	@Nullable Object resolve(HandlerInvocation invocation) throws Exception;
-
-	/** See {@link BatchRouteHandler#earlyConverter()}. */
-	default @Nullable Function<MqttDelivery, @Nullable Object> earlyConverter() {
-		return null;
-	}
 
 	/** Returns an argument that comes from the delivery alone. */
 	static HandlerArgument of(OfDelivery argument) {

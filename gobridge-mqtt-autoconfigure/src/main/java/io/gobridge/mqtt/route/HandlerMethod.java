@@ -8,7 +8,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.Acknowledgment;
@@ -175,11 +174,6 @@ final class HandlerMethod {
 			return optional.orElse(null);
 		}
 		return (value instanceof Message<?> message) ? message.getPayload() : value;
-	}
-
-	/** See {@link BatchRouteHandler#earlyConverter()}. */
-	@Nullable Function<MqttDelivery, @Nullable Object> earlyConverter() {
-		return (this.payloadIndex >= 0) ? this.arguments[this.payloadIndex].earlyConverter() : null;
 	}
 
 	/** Whether a call passes {@code null} for the payload. */

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.Acknowledgment;
@@ -147,11 +146,6 @@ record HandlerMethodRouteHandler(HandlerMethod method, ReturnValueHandler result
 			Object value = this.method.invoke(lists);
 			return (value != null)
 					? this.method.watch(this.result.handle(rows.stream().map(Row::delivery).toList(), value)) : null;
-		}
-
-		@Override
-		public @Nullable Function<MqttDelivery, @Nullable Object> earlyConverter() {
-			return this.method.earlyConverter();
 		}
 
 		@Override

@@ -5,7 +5,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
 
 import io.gobridge.mqtt.message.CallDelivery;
 import io.gobridge.mqtt.message.MqttDelivery;
@@ -292,28 +291,12 @@ record PayloadArguments(HandlerMethodSettings settings, boolean beanValidation, 
 
 		@Override
 		public @Nullable Object resolve(MqttDelivery delivery) {
-			return Reinterpreted.unwrap(read(delivery));
+			return Reinterpreted.unwrap(convert(this.conversion, CallDelivery.originalOf(delivery), null));
 		}
 
 		@Override
 		public @Nullable Object resolve(HandlerInvocation invocation) {
-			return invocation.keep(read(invocation.content()));
-		}
-
-		private @Nullable Object read(MqttDelivery delivery) {
-			// Another parameter may take the payload as another type.
-			return (CallDelivery.convertedOf(delivery) instanceof Converted(Jackson reader, Object value)
-					&& reader == this) ? value : convert(this.conversion, CallDelivery.originalOf(delivery), null);
-		}
-
-		@Override
-		public Function<MqttDelivery, @Nullable Object> earlyConverter() {
-			// The references in CBOR may need room that only a lane can borrow.
-			return (delivery) -> (this.conversion.hasOwnConverter() || ContentTypes.isCbor(delivery.contentType()))
-					? null : new Converted(this, read(delivery));
-		}
-
-		private record Converted(Jackson reader, @Nullable Object value) {
+			return invocation.keep(convert(this.conversion, CallDelivery.originalOf(invocation.content()), null));
 		}
 
 	}

@@ -70,11 +70,6 @@ public final class PayloadConversion {
 		return BareValues.isScalar(type);
 	}
 
-	/** Whether the application has a {@code Converter} from text to the target. */
-	public boolean hasOwnConverter() {
-		return this.bare.hasOwnConverter();
-	}
-
 	/**
 	 * Finds out at the start that the content type of the route would fail its messages.
 	 * @return the remedy, or {@code null} if something may read it

@@ -6,7 +6,6 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
@@ -75,14 +74,13 @@ final class BatchCalls {
 		this.runner.recorder().flush();
 	}
 
-	/** Handles a batch, with the results of its {@link EarlyConversion}. */
 	@RunsOn(RunsOn.Kind.HANDLER)
-	void handle(List<RoutedDelivery> batch, Map<RoutedDelivery, Object> converted) {
+	void handle(List<RoutedDelivery> batch) {
 		boolean intercepted = batch.get(0).interception() != Interception.NONE;
 		List<RoutedDelivery> begun = batch.stream().filter(RoutedDelivery::begins).toList();
 		Deque<Element> left = new ArrayDeque<>(begun.size());
 		for (RoutedDelivery delivery : intercepted ? BatchGrouper.arrange(begun) : begun) {
-			left.add(new Element(delivery, this.runner.recorder().isSuspect(delivery), converted.get(delivery)));
+			left.add(new Element(delivery, this.runner.recorder().isSuspect(delivery)));
 		}
 		if (intercepted || left.isEmpty()) {
 			callNext(left, left.size());
@@ -146,7 +144,7 @@ final class BatchCalls {
 	private void beginAnew(Stream<Element> elements) {
 		List<RoutedDelivery> rest = elements.map(Element::delivery).filter((other) -> !other.isSettled()).toList();
 		if (!rest.isEmpty()) {
-			Worker.then(() -> RoutedDelivery.abortOnError(rest, () -> handle(rest, Map.of())));
+			Worker.then(() -> RoutedDelivery.abortOnError(rest, () -> handle(rest)));
 		}
 	}
 
@@ -344,11 +342,7 @@ final class BatchCalls {
 		/** Why it cannot be read. */
 		private @Nullable Throwable failure;
 
-		/** The result of an early conversion, which only the first reading may use. */
-		private @Nullable Object converted;
-
-		Element(RoutedDelivery delivery, boolean suspect, @Nullable Object converted) {
-			this.converted = converted;
+		Element(RoutedDelivery delivery, boolean suspect) {
 			this.delivery = delivery;
 			this.suspect = suspect;
 		}
@@ -357,8 +351,7 @@ final class BatchCalls {
 		@Nullable Throwable read(BatchRouteHandler handler, @Nullable TransactionalHandler transactional) {
 			try {
 				if (this.value == null) {
-					MqttDelivery message = CallDelivery.of(this.delivery.delivery(), this.converted);
-					this.converted = null;
+					MqttDelivery message = CallDelivery.of(this.delivery.delivery());
 					this.value = (transactional != null)
 							? transactional.read(message, new AttemptAcknowledgment(this.delivery))
 							: handler.read(message);

@@ -26,8 +26,6 @@ final class LaneBatch extends LaneCollector {
 
 	private final BatchTiming timing;
 
-	private final EarlyConversion early;
-
 	/** Guarded by the lock, like the fields below. */
 	private SessionLoop.Cancellable timer = () -> {
 	};
@@ -50,11 +48,10 @@ final class LaneBatch extends LaneCollector {
 	/** There is nothing more to wait for. */
 	private boolean finishing;
 
-	LaneBatch(Lane lane, BatchCalls calls, BatchTiming timing, EarlyConversion early) {
+	LaneBatch(Lane lane, BatchCalls calls, BatchTiming timing) {
 		super(lane);
 		this.calls = calls;
 		this.timing = timing;
-		this.early = early;
 		this.full = timing::isFull;
 	}
 
@@ -121,13 +118,7 @@ final class LaneBatch extends LaneCollector {
 		List<RoutedDelivery> batch = take();
 		if (!batch.isEmpty()) {
 			Worker.then(this.timing::handled);
-			RoutedDelivery.abortOnError(batch, () -> {
-				Map<RoutedDelivery, Object> converted = this.early.end();
-				if (batch.size() == this.calls.batch().size()) {
-					this.early.beginBehind(batch);
-				}
-				this.calls.handle(batch, converted);
-			});
+			RoutedDelivery.abortOnError(batch, () -> this.calls.handle(batch));
 		}
 	}
 
@@ -176,7 +167,6 @@ final class LaneBatch extends LaneCollector {
 
 	@Override
 	void purge() {
-		this.early.end();
 		this.lock.run(() -> {
 			this.waiting.removeIf(RoutedDelivery::stale);
 			this.groupSizes.clear();

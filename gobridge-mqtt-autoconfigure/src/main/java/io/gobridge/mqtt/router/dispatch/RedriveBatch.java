@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.router.dispatch;
 
 import java.util.List;
-import java.util.Map;
 
 import io.gobridge.mqtt.router.lane.Lane;
 
@@ -52,7 +51,7 @@ final class RedriveBatch extends LaneCollector {
 			this.calls.flushProgress();
 		}
 		else {
-			RoutedDelivery.abortOnError(batch, () -> this.calls.handle(batch, Map.of()));
+			RoutedDelivery.abortOnError(batch, () -> this.calls.handle(batch));
 		}
 	}
 

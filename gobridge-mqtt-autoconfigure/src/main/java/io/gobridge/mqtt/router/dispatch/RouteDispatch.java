@@ -78,9 +78,7 @@ public final class RouteDispatch {
 		TransactionalHandler transactional = route.registration().transactionalHandler();
 		if (route.definition().handler() instanceof BatchRouteHandler batched) {
 			BatchCalls calls = new BatchCalls(this.runner, failures, batched);
-			route.allLanes()
-				.forEach((lane) -> this.batches
-					.add(new LaneBatch(lane, calls, timing, new EarlyConversion(lane, this.runner, batched))));
+			route.allLanes().forEach((lane) -> this.batches.add(new LaneBatch(lane, calls, timing)));
 			route.allLanes().forEach((lane) -> this.redrives.add(new RedriveBatch(lane, calls)));
 			this.collectors.addAll(this.batches);
 			this.collectors.addAll(this.redrives);

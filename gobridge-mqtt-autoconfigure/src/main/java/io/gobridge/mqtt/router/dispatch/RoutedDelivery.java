@@ -17,6 +17,7 @@ import io.gobridge.mqtt.message.DeliveryContext;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.publish.IgnoredPublishes;
+import io.gobridge.mqtt.route.BatchRouteHandler;
 import io.gobridge.mqtt.router.AttemptContext;
 import io.gobridge.mqtt.router.lane.HandlerLife;
 import io.gobridge.mqtt.router.lane.Lane;
@@ -251,7 +252,9 @@ public final class RoutedDelivery implements LaneTask, DeferredAcknowledgment.Ta
 
 	/** Calls the handler, and settles or recovers according to the outcome. */
 	void handle() {
-		this.runner.callSingle(this, beginCall(), false, this::ended);
+		// A lane waits for the future of a batch handler, also in a batch of one.
+		boolean awaits = route().definition().handler() instanceof BatchRouteHandler;
+		this.runner.callSingle(this, beginCall(), awaits, this::ended);
 	}
 
 	CallScope beginCall() {

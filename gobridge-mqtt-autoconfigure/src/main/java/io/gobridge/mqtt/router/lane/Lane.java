@@ -376,11 +376,6 @@ public final class Lane {
 		return discard((task) -> task.redeliverableBytes() > 0 && total.addAndGet(task.redeliverableBytes()) > limit);
 	}
 
-	/** Returns the first tasks of the queue, which stay there. */
-	public List<LaneTask> peek(int most) {
-		return this.lock.get(() -> this.queue.stream().limit(most).toList());
-	}
-
 	/** Takes waiting tasks out of the lane, in their order. */
 	public List<LaneTask> take(Predicate<LaneTask> condition) {
 		List<LaneTask> removed = new ArrayList<>();
