@@ -54,6 +54,14 @@ public interface BatchRouteHandler extends MqttRouteHandler {
 	}
 
 	/**
+	 * Returns whether every failure of {@link #handle(List)} rolls back its work.
+	 * @return {@code false} if a failed call may leave rows behind
+	 */
+	default boolean isUndoneByFailure() {
+		return false;
+	}
+
+	/**
 	 * Handles one delivery, as a batch of one.
 	 */
 	@Override

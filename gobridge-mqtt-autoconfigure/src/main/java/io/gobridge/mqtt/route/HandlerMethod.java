@@ -20,6 +20,7 @@ import io.gobridge.mqtt.route.method.RetryAnnotations;
 import io.gobridge.mqtt.route.method.SuspendingFunction;
 import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.route.result.ReturnValues;
+import io.gobridge.mqtt.route.transaction.RollbackRules;
 import io.gobridge.mqtt.transaction.DeclaredTransaction;
 import io.gobridge.mqtt.transaction.FailureNotes;
 import jakarta.validation.Validator;
@@ -188,6 +189,15 @@ final class HandlerMethod {
 
 	@Nullable DeclaredTransaction transaction() {
 		return this.transaction;
+	}
+
+	/**
+	 * Whether every failure of a call rolls back its declared transaction. A result, such
+	 * as a future or a reply, can still fail after the commit.
+	 */
+	boolean isUndoneByFailure() {
+		return this.transaction != null && this.target.declared().getReturnType() == void.class
+				&& committingExceptions(this.transaction).isEmpty() && !RollbackRules.exemptAnException(this.target);
 	}
 
 	/** @see HandlerArguments#payloadType() */

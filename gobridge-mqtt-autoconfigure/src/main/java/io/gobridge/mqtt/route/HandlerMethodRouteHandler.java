@@ -159,6 +159,11 @@ record HandlerMethodRouteHandler(HandlerMethod method, ReturnValueHandler result
 		}
 
 		@Override
+		public boolean isUndoneByFailure() {
+			return this.method.isUndoneByFailure();
+		}
+
+		@Override
 		public String toString() {
 			return this.description;
 		}

@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -21,6 +20,9 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.transaction.annotation.Transactional;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -36,8 +38,9 @@ class BatchRedriveTests extends PresetFixture {
 
 	@Test
 	void deadLettersShareBatchesInOrderAndOnlyTheFailingOneStays(@TempDir Path folder) throws Exception {
-		var application = service(Readings.class).properties("gobridge.mqtt.route.on-outage=fail",
-				"gobridge.mqtt.route.retry.max-retries=0");
+		var application = RunningRecipe.application(Readings.class, Readings.Route.class)
+			.properties(presetKeys())
+			.properties("gobridge.mqtt.route.on-outage=fail", "gobridge.mqtt.route.retry.max-retries=0");
 		try (RunningRecipe service = RunningRecipe.start(application, this.broker, folder)) {
 			service.awaitActive();
 			Readings readings = service.bean(Readings.class);
@@ -51,7 +54,7 @@ class BatchRedriveTests extends PresetFixture {
 			CompletableFuture<DeadLetterRun> run = deadLetters.redriveAll(DeadLetterFilter.ALL, 1_000_000);
 			await().until(() -> queued(service) == 100);
 			publish("healthy", 150, 200);
-			readings.database.countDown();
+			readings.database.complete(null);
 			publish("healthy", 200, 300);
 
 			assertThat(run.get(30, TimeUnit.SECONDS)).extracting(DeadLetterRun::succeeded, DeadLetterRun::failed)
@@ -87,21 +90,33 @@ class BatchRedriveTests extends PresetFixture {
 
 		final List<List<Integer>> batches = new CopyOnWriteArrayList<>();
 
-		final CountDownLatch database = new CountDownLatch(1);
+		final CompletableFuture<Void> database = new CompletableFuture<>();
 
 		volatile IntPredicate fails = (number) -> true;
 
-		@MqttRoute(id = "readings", topic = "meters/+", batchSize = "50", batchTimeout = "1h")
-		void store(List<Integer> numbers) throws InterruptedException {
+		void store(List<Integer> numbers) {
 			if (numbers.stream().anyMatch(this.fails::test)) {
 				throw new IllegalStateException("The handler is broken");
 			}
 			this.batches.add(numbers);
-			this.database.await();
+			this.database.join();
 		}
 
 		List<Integer> stored(IntPredicate chosen) {
 			return this.batches.stream().flatMap(List::stream).filter(chosen::test).toList();
+		}
+
+		static class Route {
+
+			@Autowired
+			private Readings readings;
+
+			@MqttRoute(id = "readings", topic = "meters/+", batchSize = "50", batchTimeout = "1h")
+			@Transactional
+			void store(List<Integer> numbers) {
+				this.readings.store(numbers);
+			}
+
 		}
 
 	}

@@ -110,8 +110,8 @@ public final class RedriveSource implements Settlement, Recovery {
 	/** Returns how many dead letters a bulk run needs to fill the routes' batches. */
 	public static int window(@Nullable String route, List<RouteDispatch> matching) {
 		return takers(route, matching).stream()
-			.mapToInt((taker) -> taker.batches().isEmpty() ? WINDOW.least()
-					: WINDOW.of(taker.route().definition(), taker.route().lanes()))
+			.mapToInt((taker) -> taker.redrivesInBatches()
+					? WINDOW.of(taker.route().definition(), taker.route().lanes()) : WINDOW.least())
 			.min()
 			.orElse(WINDOW.least());
 	}

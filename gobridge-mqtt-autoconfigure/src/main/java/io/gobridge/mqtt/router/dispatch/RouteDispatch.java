@@ -41,7 +41,10 @@ public final class RouteDispatch {
 	/** One for each lane of a batch route, so that a topic never spans two. */
 	private final List<LaneBatch> batches = new ArrayList<>(0);
 
-	/** One for each lane of a batch route. */
+	/**
+	 * One for each lane of a batch route, if a failure undoes its batch. Dead letters
+	 * often fail again, and repeating any other batch in parts would double rows.
+	 */
 	private final List<RedriveBatch> redrives = new ArrayList<>(0);
 
 	/**
@@ -79,7 +82,9 @@ public final class RouteDispatch {
 		if (route.definition().handler() instanceof BatchRouteHandler batched) {
 			BatchCalls calls = new BatchCalls(this.runner, failures, batched);
 			route.allLanes().forEach((lane) -> this.batches.add(new LaneBatch(lane, calls, timing)));
-			route.allLanes().forEach((lane) -> this.redrives.add(new RedriveBatch(lane, calls)));
+			if (transactional != null || batched.isUndoneByFailure()) {
+				route.allLanes().forEach((lane) -> this.redrives.add(new RedriveBatch(lane, calls)));
+			}
 			this.collectors.addAll(this.batches);
 			this.collectors.addAll(this.redrives);
 		}
@@ -112,6 +117,10 @@ public final class RouteDispatch {
 
 	List<LaneBatch> batches() {
 		return this.batches;
+	}
+
+	boolean redrivesInBatches() {
+		return !this.redrives.isEmpty();
 	}
 
 	/** Replaces the broker's window as the reason why a batch cannot grow. */
@@ -330,7 +339,7 @@ public final class RouteDispatch {
 
 	/** The lane has reached a dead letter or a stored retry. */
 	void redeliver(RoutedDelivery delivery) {
-		if (this.redrives.isEmpty() || !delivery.isRedrivenByOperator()) {
+		if (!redrivesInBatches() || !delivery.isRedrivenByOperator()) {
 			delivery.handle();
 		}
 		else {
