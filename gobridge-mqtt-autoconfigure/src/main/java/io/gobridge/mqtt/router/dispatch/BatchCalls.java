@@ -35,7 +35,9 @@ import org.jspecify.annotations.Nullable;
  * A batch that fails is begun again with its first message alone; as long as calls
  * succeed, each gets twice as many as the last. So a failure that has passed costs a few
  * calls, and a message that always fails is soon on its own. It is then treated like any
- * other: only it is retried, and only it becomes a dead letter.
+ * other: only it is retried, and only it becomes a dead letter. The rest of the batch
+ * gets one call. If a further message fails, the calls grow again from one message, which
+ * keeps the work linear.
  * <p>
  * With interceptors, each call gets messages of one group, which are read in their first
  * attempt.
@@ -161,7 +163,7 @@ final class BatchCalls {
 		List<RoutedDelivery> part = call.deliveries(MessageKeys.Verdict.NEW);
 		call.deliveries(MessageKeys.Verdict.DUPLICATE).forEach(RoutedDelivery::duplicate);
 		if (failure == null || part.isEmpty()) {
-			then(left, () -> callNext(left, Math.min(2 * together, this.batch.size())));
+			then(left, () -> callNext(left, Math.clamp(2L * together, 1, this.batch.size())));
 			part.forEach(RoutedDelivery::succeeded);
 		}
 		else if (failure instanceof HandlerPublishes.NotStoredException) {
@@ -171,8 +173,8 @@ final class BatchCalls {
 		}
 		else {
 			Set<RoutedDelivery> called = new HashSet<>(part);
-			failed(taken.stream().filter((element) -> called.contains(element.delivery)).toList(), failure, watch,
-					left);
+			failed(taken.stream().filter((element) -> called.contains(element.delivery)).toList(), failure, watch, left,
+					together);
 		}
 		fail(call.deliveries(MessageKeys.Verdict.REUSED), () -> Objects.requireNonNull(this.transactional).keyReused());
 	}
@@ -286,7 +288,9 @@ final class BatchCalls {
 	 * Settles what is known, and puts back what is not.
 	 *
 	 */
-	private void failed(List<Element> part, Throwable failure, RollbackDetector watch, Deque<Element> left) {
+	private void failed(List<Element> part, Throwable failure, RollbackDetector watch, Deque<Element> left,
+			int together) {
+		part.forEach((element) -> element.sharedFailure |= part.size() > 1);
 		int handled = 0;
 		int again = 1;
 		Throwable cause = failure;
@@ -308,17 +312,32 @@ final class BatchCalls {
 		for (int i = part.size() - 1; i >= next; i--) {
 			left.addFirst(part.get(i));
 		}
-		int together = known ? this.batch.size() : again;
+		int size = known ? sizeBehind(part.get(handled), left, together) : again;
 		Throwable reason = cause;
 		then(left, () -> {
 			while (this.runner.life().isStopping() && !left.isEmpty()) {
 				this.failures.leave(left.remove().delivery, reason);
 			}
-			callNext(left, together);
+			callNext(left, size);
 		});
 		if (known) {
 			part.get(handled).delivery.failed(cause);
 		}
+	}
+
+	/**
+	 * Returns the size of the call that follows a message which is known to have failed.
+	 */
+	private int sizeBehind(Element failed, Deque<Element> left, int together) {
+		if (!failed.sharedFailure) {
+			// It has cost the others no call.
+			return together;
+		}
+		if (failed.followsFailure) {
+			return 1;
+		}
+		left.forEach((element) -> element.followsFailure = true);
+		return this.batch.size();
 	}
 
 	private boolean isRolledBack(MqttBatchException failure, RollbackDetector watch) {
@@ -341,6 +360,14 @@ final class BatchCalls {
 
 		/** Why it cannot be read. */
 		private @Nullable Throwable failure;
+
+		/** Whether it was in a failed call together with other messages. */
+		private boolean sharedFailure;
+
+		/**
+		 * Whether an earlier message of its batch was found to have failed such a call.
+		 */
+		private boolean followsFailure;
 
 		Element(RoutedDelivery delivery, boolean suspect) {
 			this.delivery = delivery;
