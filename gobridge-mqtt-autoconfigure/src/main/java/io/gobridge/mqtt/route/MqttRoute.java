@@ -232,8 +232,8 @@ public @interface MqttRoute {
 	 * {@link #batchTimeout()}, each parameter of the method is a list with one element
 	 * per message, of any type that the parameter could have without it. A batch is
 	 * handed over when it has this size, when its first message has waited for
-	 * {@link #batchTimeout()}, or when the broker sends no more before it gets
-	 * acknowledgements.
+	 * {@link #batchTimeout()}, when its payloads fill its part of the heap, or when no
+	 * more messages can come before some are settled.
 	 * @return a number from 1; 100 if only {@link #batchTimeout()} is set
 	 * @see MqttBatchException
 	 */

@@ -246,8 +246,8 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 	/**
 	 * Sets the size that a payload may inflate to. By default that is
 	 * {@code session.max-payload-size}, but at least 1 MB. A larger payload is a
-	 * conversion failure. A batch or a shared transaction ends once its payloads together
-	 * have inflated to the size that is set here, or else to 1 MB.
+	 * conversion failure. A batch or a shared transaction ends, at the latest, once its
+	 * payloads together have inflated to the size that is set here, or else to 1 MB.
 	 * @param size up to 1 GB
 	 * @return this
 	 */

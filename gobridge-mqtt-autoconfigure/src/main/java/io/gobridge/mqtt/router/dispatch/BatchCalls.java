@@ -21,7 +21,6 @@ import io.gobridge.mqtt.route.MqttBatch;
 import io.gobridge.mqtt.route.MqttBatchException;
 import io.gobridge.mqtt.route.TransactionalHandler;
 import io.gobridge.mqtt.route.key.MessageKeys;
-import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.router.lane.Worker;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.transaction.DeclaredTransaction;
@@ -54,7 +53,10 @@ final class BatchCalls {
 
 	private final MqttBatch batch;
 
-	BatchCalls(CallRunner runner, FailureHandling failures, BatchRouteHandler handler) {
+	private final BatchMemory memory;
+
+	BatchCalls(CallRunner runner, FailureHandling failures, BatchRouteHandler handler, BatchMemory memory) {
+		this.memory = memory;
 		this.runner = runner;
 		this.failures = failures;
 		this.handler = handler;
@@ -67,8 +69,8 @@ final class BatchCalls {
 		return this.batch;
 	}
 
-	RouteContent content() {
-		return this.runner.route().registration().content();
+	BatchMemory memory() {
+		return this.memory;
 	}
 
 	/** Records the progress that the lane has left to its next call. */
@@ -81,8 +83,16 @@ final class BatchCalls {
 		boolean intercepted = batch.get(0).interception() != Interception.NONE;
 		List<RoutedDelivery> begun = batch.stream().filter(RoutedDelivery::begins).toList();
 		Deque<Element> left = new ArrayDeque<>(begun.size());
+		long limit = this.memory.reserve(begun);
+		long bytes = 0;
+		int portion = 0;
 		for (RoutedDelivery delivery : intercepted ? BatchGrouper.arrange(begun) : begun) {
-			left.add(new Element(delivery, this.runner.recorder().isSuspect(delivery)));
+			left.add(new Element(delivery, this.runner.recorder().isSuspect(delivery), portion));
+			bytes += delivery.contentSize();
+			if (bytes >= limit) {
+				bytes = 0;
+				portion++;
+			}
 		}
 		if (intercepted || left.isEmpty()) {
 			callNext(left, left.size());
@@ -188,9 +198,10 @@ final class BatchCalls {
 	/**
 	 * Reads the messages before the first attempt, so that an unreadable one costs the
 	 * others none. A suspect is read in its own attempt, since that may be what crashes.
+	 * Later portions are read in their attempts too, when there is room for their values.
 	 */
 	private void readAhead(Deque<Element> left) {
-		List<Element> elements = left.stream().filter((element) -> !element.suspect).toList();
+		List<Element> elements = left.stream().filter((element) -> !element.suspect && element.portion == 0).toList();
 		// A converter may wait for a dependency too.
 		CallScope scope = left.element().delivery.beginCall();
 		this.runner.prepare(deliveries(elements), () -> read(elements), scope, (none, failure) -> {
@@ -251,16 +262,18 @@ final class BatchCalls {
 	}
 
 	/**
-	 * Takes the next messages of one group, except those behind one on the same topic
-	 * that was left to the broker or held since the batch began, and none once the route
-	 * has ended in an outage. One that is unreadable or likely to fail is taken alone,
-	 * unless its key is held.
+	 * Takes the next messages of one group and portion, except those behind one on the
+	 * same topic that was left to the broker or held since the batch began, and none once
+	 * the route has ended in an outage. One that is unreadable or likely to fail is taken
+	 * alone, unless its key is held.
 	 */
 	private List<Element> take(Deque<Element> left, int most) {
 		List<Element> taken = new ArrayList<>(Math.min(most, left.size()));
 
 		Object group = left.element().group();
-		while (taken.size() < most && !left.isEmpty() && left.element().group().equals(group)) {
+		int portion = left.element().portion;
+		while (taken.size() < most && !left.isEmpty() && left.element().portion == portion
+				&& left.element().group().equals(group)) {
 			if (left.element().isUnreadable() && !taken.isEmpty()) {
 				break;
 			}
@@ -356,6 +369,9 @@ final class BatchCalls {
 		/** Whether it was in a handler at a crash, and so gets a call of its own. */
 		private final boolean suspect;
 
+		/** Numbers the runs of a batch's messages that fit into memory together. */
+		private final int portion;
+
 		private @Nullable Object value;
 
 		/** Why it cannot be read. */
@@ -369,9 +385,10 @@ final class BatchCalls {
 		 */
 		private boolean followsFailure;
 
-		Element(RoutedDelivery delivery, boolean suspect) {
+		Element(RoutedDelivery delivery, boolean suspect, int portion) {
 			this.delivery = delivery;
 			this.suspect = suspect;
+			this.portion = portion;
 		}
 
 		/** Reads the message unless it has a value, and returns why it cannot be read. */

@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.RunsOn;
-import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.router.lane.Lane;
 import io.gobridge.mqtt.router.lane.Worker;
 import io.gobridge.mqtt.runtime.SessionLoop;
@@ -36,8 +35,8 @@ final class LaneBatch extends LaneCollector {
 	/** Bytes of the QoS 0 budget that the waiting messages hold. */
 	private long charged;
 
-	/** Bytes that the waiting messages will inflate to, which no window counts. */
-	private long inflated;
+	/** Bytes of the waiting payloads, once they are inflated. */
+	private long content;
 
 	/** Whether the source delivers no more before something is settled. */
 	private BooleanSupplier full;
@@ -88,8 +87,7 @@ final class LaneBatch extends LaneCollector {
 	}
 
 	private boolean isFullWith(RoutedDelivery delivery) {
-		RouteContent content = this.calls.content();
-		int inflatedSize = content.inflatedSize(delivery.delivery());
+		int size = delivery.contentSize();
 		this.lock.lock();
 		try {
 			this.waiting.add(delivery);
@@ -97,9 +95,9 @@ final class LaneBatch extends LaneCollector {
 				this.timer = this.timing.after(this.calls.batch().timeout(), this::timeIsOver);
 			}
 			this.charged += delivery.charged();
-			this.inflated += inflatedSize;
+			this.content += size;
 			// Leaves room for the messages that arrive while the batch is handled.
-			return countInGroup(delivery) >= this.calls.batch().size() || this.inflated >= content.maxInflatedTotal()
+			return countInGroup(delivery) >= this.calls.batch().size() || this.content >= this.calls.memory().limit()
 					|| (delivery.charged() > 0 && 2 * this.charged >= this.lane.memory().allowance());
 		}
 		finally {
@@ -129,7 +127,7 @@ final class LaneBatch extends LaneCollector {
 			this.timer.cancel();
 			this.due = false;
 			this.charged = 0;
-			this.inflated = 0;
+			this.content = 0;
 			this.groupSizes.clear();
 			return super.take();
 		}

@@ -12,9 +12,6 @@ final class RedriveBatch extends LaneCollector {
 
 	private final BatchCalls calls;
 
-	/** Bytes that the waiting messages will inflate to. Guarded by the lock. */
-	private long inflated;
-
 	RedriveBatch(Lane lane, BatchCalls calls) {
 		super(lane);
 		this.calls = calls;
@@ -26,14 +23,8 @@ final class RedriveBatch extends LaneCollector {
 			delivery.skips();
 			return;
 		}
-		int inflatedSize = this.calls.content().inflatedSize(delivery.delivery());
-		boolean full = this.lock.get(() -> {
-			this.inflated = (this.waiting.isEmpty() ? 0 : this.inflated) + inflatedSize;
-			this.waiting.add(delivery);
-			return this.waiting.size() >= this.calls.batch().size()
-					|| this.inflated >= this.calls.content().maxInflatedTotal();
-		});
-		if (full || delivery.interception().hasFailed() || !this.lane.hasNext()) {
+		this.lock.run(() -> this.waiting.add(delivery));
+		if (size() >= this.calls.batch().size() || delivery.interception().hasFailed() || !this.lane.hasNext()) {
 			reached();
 		}
 		else {

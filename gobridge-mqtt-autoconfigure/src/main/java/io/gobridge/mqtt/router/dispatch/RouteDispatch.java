@@ -21,6 +21,7 @@ import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.router.traffic.Arrival;
 import io.gobridge.mqtt.router.traffic.RouteTraffic;
+import io.gobridge.mqtt.runtime.MemoryBudget;
 import io.gobridge.mqtt.runtime.Mutex;
 import org.jspecify.annotations.Nullable;
 
@@ -79,8 +80,9 @@ public final class RouteDispatch {
 		this.answered = answered;
 		this.runner = new CallRunner(context, route, life, replies, answered);
 		TransactionalHandler transactional = route.registration().transactionalHandler();
+		MemoryBudget budget = context.settings().memory().batches();
 		if (route.definition().handler() instanceof BatchRouteHandler batched) {
-			BatchCalls calls = new BatchCalls(this.runner, failures, batched);
+			BatchCalls calls = new BatchCalls(this.runner, failures, batched, new BatchMemory(budget, route));
 			route.allLanes().forEach((lane) -> this.batches.add(new LaneBatch(lane, calls, timing)));
 			if (transactional != null || batched.isUndoneByFailure()) {
 				route.allLanes().forEach((lane) -> this.redrives.add(new RedriveBatch(lane, calls)));
@@ -89,9 +91,10 @@ public final class RouteDispatch {
 			this.collectors.addAll(this.redrives);
 		}
 		else if (transactional != null && route.definition().transactionSize() > 1) {
+			BatchMemory memory = new BatchMemory(budget, route);
 			route.allLanes()
 				.forEach((lane) -> this.collectors
-					.add(new TransactionCollector(lane, this.runner, failures, transactional)));
+					.add(new TransactionCollector(lane, this.runner, failures, transactional, memory)));
 		}
 	}
 

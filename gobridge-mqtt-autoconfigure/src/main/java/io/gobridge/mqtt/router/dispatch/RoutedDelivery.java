@@ -141,6 +141,9 @@ public final class RoutedDelivery implements LaneTask, DeferredAcknowledgment.Ta
 	/** Bytes charged to the lane at QoS 0, until the handler is done. */
 	private int charge;
 
+	/** Negative until the lane has asked for it. */
+	private int contentSize = -1;
+
 	RoutedDelivery(CallRunner runner, Recovery recovery, Consumer<RoutedDelivery> turn, MqttDelivery delivery,
 			@Nullable Settlement settlement, Arrival arrival) {
 		this.runner = runner;
@@ -158,6 +161,15 @@ public final class RoutedDelivery implements LaneTask, DeferredAcknowledgment.Ta
 		int bytes = account.charge(this.delivery);
 		this.charge = Math.max(bytes, 0);
 		return bytes != InboundMemory.Account.REFUSED;
+	}
+
+	/** The bytes that conversion reads: those of the payload, or of its inflated form. */
+	int contentSize() {
+		if (this.contentSize < 0) {
+			this.contentSize = Math.max(this.delivery.payload().length,
+					route().registration().content().inflatedSize(this.delivery));
+		}
+		return this.contentSize;
 	}
 
 	int charged() {

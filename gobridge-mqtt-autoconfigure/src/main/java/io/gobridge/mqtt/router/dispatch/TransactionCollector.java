@@ -29,11 +29,15 @@ final class TransactionCollector extends LaneCollector {
 
 	private final TransactionLimit limit;
 
-	TransactionCollector(Lane lane, CallRunner runner, FailureHandling failures, TransactionalHandler handler) {
+	private final BatchMemory memory;
+
+	TransactionCollector(Lane lane, CallRunner runner, FailureHandling failures, TransactionalHandler handler,
+			BatchMemory memory) {
 		super(lane);
 		this.runner = runner;
 		this.failures = failures;
 		this.handler = handler;
+		this.memory = memory;
 		this.limit = new TransactionLimit(runner.route().definition().transactionSize());
 	}
 
@@ -97,8 +101,10 @@ final class TransactionCollector extends LaneCollector {
 		List<RoutedDelivery> ordered = (first.interception() == Interception.NONE) ? candidates
 				: BatchGrouper.arrange(candidates);
 		int most = Math.min(ordered.size(), this.limit.next());
+		long room = this.memory.reserve(ordered.subList(0, most)) - first.contentSize();
 		int count = 1;
-		while (count < most && follows(first, ordered.get(count))) {
+		while (count < most && room > 0 && follows(first, ordered.get(count))) {
+			room -= ordered.get(count).contentSize();
 			count++;
 		}
 		List<RoutedDelivery> taken = ordered.subList(0, count);

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The shares of the heap that messages may occupy, as one session sees them. All sessions
- * draw on common budgets for QoS 0 and for replies. The other limits are split evenly
- * among the configured sessions. If a provider adds sessions at run time, these other
- * limits become common {@link MemoryBudget}s too. With many sessions, an even share would
- * be too small for a burst. Internal.
+ * draw on common budgets for QoS 0, replies and batches. The other limits are split
+ * evenly among the configured sessions. If a provider adds sessions at run time, these
+ * other limits become common {@link MemoryBudget}s too. With many sessions, an even share
+ * would be too small for a burst. Internal.
  */
 public final class InboundMemory {
 
@@ -36,6 +36,12 @@ public final class InboundMemory {
 	private static final long BUFFER_LIMIT = HEAP / 16;
 
 	private static final long QOS0_LIMIT = HEAP / 5;
+
+	/** The heap for the converted payloads of running batches and shared transactions. */
+	private static final long BATCH_LIMIT = HEAP / 3;
+
+	/** How many routes with a running batch have a guaranteed part of that heap. */
+	private static final int BATCH_FLOORS = 256;
 
 	private static final long FAILOVER_LIMIT = Math.min(16L << 20, BUFFER_LIMIT);
 
@@ -161,6 +167,13 @@ public final class InboundMemory {
 	}
 
 	/**
+	 * The budget for running batches, of which the routes of all sessions take shares.
+	 */
+	public MemoryBudget batches() {
+		return this.application.batches;
+	}
+
+	/**
 	 * The budget for tracking the messages of held keys, which wait on disk behind a
 	 * failed message.
 	 */
@@ -251,6 +264,9 @@ public final class InboundMemory {
 		final Set<InboundMemory> present = ConcurrentHashMap.newKeySet();
 
 		final Map<Purpose, MemoryBudget> budgets = new ConcurrentHashMap<>();
+
+		/** Counts on several routes, so that each leaves half of the room to others. */
+		final MemoryBudget batches = MemoryBudget.common(BATCH_LIMIT, BATCH_FLOORS, () -> BATCH_FLOORS);
 
 		/** The shared memory of failover buffers, by its size in bytes. */
 		final Map<Long, FailoverMemory> failover = new ConcurrentHashMap<>();
