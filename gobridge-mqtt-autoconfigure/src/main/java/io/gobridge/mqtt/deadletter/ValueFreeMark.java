@@ -5,6 +5,7 @@ import java.util.Locale;
 import java.util.zip.CRC32;
 
 import io.gobridge.mqtt.runtime.ValueFreeText;
+import io.gobridge.mqtt.transaction.UndoneTransactionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +37,8 @@ final class ValueFreeMark {
 	 */
 	static boolean applies(DeadLetterCode code, @Nullable Throwable exception) {
 		if (exception != null) {
-			return code != DeadLetterCode.HANDLER_FAILED && ValueFreeText.isMarked(exception);
+			return (code != DeadLetterCode.HANDLER_FAILED || exception instanceof UndoneTransactionException)
+					&& ValueFreeText.isMarked(exception);
 		}
 		// For these codes, the engine writes the reason, never the application.
 		return switch (code) {

@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.deduplication;
 
 import java.lang.reflect.Method;
-import java.sql.Connection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -16,7 +15,6 @@ import io.gobridge.mqtt.route.method.MethodTarget;
 import io.gobridge.mqtt.route.transaction.RouteTransaction;
 import io.gobridge.mqtt.route.transaction.SharingObstacle;
 import io.gobridge.mqtt.runtime.AbandonableCall;
-import io.gobridge.mqtt.transaction.CommitGuard;
 import io.gobridge.mqtt.transaction.MissingDataSource;
 import io.gobridge.mqtt.transaction.TransactionAdvice;
 import org.jspecify.annotations.Nullable;
@@ -219,7 +217,7 @@ public final class HandlerTransaction implements RouteTransaction {
 
 	@Override
 	public <T> T execute(Callable<T> work) throws Exception {
-		TransactionStatus status = CommitGuard.beginOwn(() -> this.manager.getTransaction(this.definition));
+		TransactionStatus status = this.manager.getTransaction(this.definition);
 		return new OpenTransaction(this.manager, status, boundConnection(), this.idleTimeout).complete(() -> {
 			// Check again that the handler may run. While this thread waited for a
 			// connection, a database failover may have lost the commits of earlier
@@ -229,9 +227,9 @@ public final class HandlerTransaction implements RouteTransaction {
 		});
 	}
 
-	private @Nullable Connection boundConnection() {
+	private @Nullable ConnectionHolder boundConnection() {
 		Object resource = this.dataSource.obtain().map(TransactionSynchronizationManager::getResource).orElse(null);
-		return (resource instanceof ConnectionHolder holder) ? holder.getConnection() : null;
+		return (resource instanceof ConnectionHolder holder) ? holder : null;
 	}
 
 	@Override
@@ -248,9 +246,10 @@ public final class HandlerTransaction implements RouteTransaction {
 
 	@Override
 	public void watch(Consumer<SharingObstacle> listener) {
-		SharingObstacleDetector detector = OpenTransaction.current().detectObstacles(this.declared, listener);
-		OpenTransaction.current().idleTimeout().send();
-		detector.guardAlone();
+		OpenTransaction transaction = OpenTransaction.current();
+		transaction.detectObstacles(this.declared, listener);
+		transaction.idleTimeout().send();
+		transaction.handlerBegins(null);
 	}
 
 	@Override

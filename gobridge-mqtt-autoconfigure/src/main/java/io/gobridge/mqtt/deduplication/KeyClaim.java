@@ -57,7 +57,15 @@ final class KeyClaim {
 
 	/** Inserts the keys in the calling thread's transaction. */
 	List<Verdict> make(List<StoredKey> keys) {
+		List<Verdict> verdicts = claim(keys);
+		OpenTransaction.current().handlerBegins(() -> claim(keys));
+		this.made = true;
+		return verdicts;
+	}
+
+	private List<Verdict> claim(List<StoredKey> keys) {
 		ApplicationTransaction transaction = this.table.transaction();
+		this.written.clear();
 		Map<byte[], StoredKey> first = new TreeMap<>(Arrays::compareUnsigned);
 		keys.forEach((key) -> first.putIfAbsent(key.value(), key));
 		List<StoredKey> distinct = List.copyOf(first.values());
@@ -80,7 +88,6 @@ final class KeyClaim {
 		// handler, a callback may catch an SQL error that has rolled back the
 		// transaction.
 		transaction.<Runnable>check(this, () -> this::confirm);
-		this.made = true;
 		return verdicts;
 	}
 

@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.deduplication;
 
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
@@ -13,9 +14,11 @@ import io.gobridge.mqtt.transaction.ApplicationTransaction;
 import io.gobridge.mqtt.transaction.ApplicationTransaction.Outcome;
 import io.gobridge.mqtt.transaction.BlockedStatementException;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
+import io.gobridge.mqtt.transaction.GuardedTransaction;
 import io.gobridge.mqtt.transaction.TransactionTracker;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.TransactionStatus;
@@ -39,6 +42,8 @@ final class OpenTransaction {
 
 	private final @Nullable Connection connection;
 
+	private final @Nullable GuardedTransaction guard;
+
 	private final ConnectionAbort abort;
 
 	private final PendingIdleTimeout idleTimeout;
@@ -50,6 +55,8 @@ final class OpenTransaction {
 	private @Nullable SharingObstacleDetector detector;
 
 	private @Nullable Runnable lastWrite;
+
+	private @Nullable Runnable firstWrite;
 
 	/**
 	 * The exception that prevented the commit. Kept because Spring throws another
@@ -63,8 +70,10 @@ final class OpenTransaction {
 	 */
 	private boolean unconfirmed;
 
-	OpenTransaction(PlatformTransactionManager manager, TransactionStatus status, @Nullable Connection connection,
+	OpenTransaction(PlatformTransactionManager manager, TransactionStatus status, @Nullable ConnectionHolder holder,
 			@Nullable HandlerIdleTimeout idleTimeout) {
+		this.guard = (holder != null) ? GuardedTransaction.own(holder) : null;
+		Connection connection = (holder != null) ? holder.getConnection() : null;
 		this.idleTimeout = new PendingIdleTimeout(connection, idleTimeout);
 		this.idleWarning = (idleTimeout != null) ? idleTimeout.watch() : null;
 		this.manager = manager;
@@ -153,6 +162,12 @@ final class OpenTransaction {
 			throw new IllegalStateException("A before-commit callback has marked the transaction as rollback-only");
 		}
 		TransactionalHandler.awaitPublishes();
+		if (this.guard != null && this.guard.check(this.status::flush) && this.firstWrite != null) {
+			// The handler has nothing to lose, but the engine's write is undone too.
+			Objects.requireNonNull(this.connection).rollback();
+			this.firstWrite.run();
+			this.guard.handlerBegins();
+		}
 		if (this.detector != null) {
 			this.detector.beforeCommit();
 		}
@@ -225,6 +240,17 @@ final class OpenTransaction {
 	}
 
 	/**
+	 * Marks the end of the engine's statements before the handler.
+	 * @param firstWrite repeats them, if they have written something
+	 */
+	void handlerBegins(@Nullable Runnable firstWrite) {
+		this.firstWrite = firstWrite;
+		if (this.guard != null) {
+			this.guard.handlerBegins();
+		}
+	}
+
+	/**
 	 * Registers a write to run just before the commit, after the application's code and
 	 * after the check that the transaction is intact.
 	 */
@@ -262,7 +288,7 @@ final class OpenTransaction {
 			try {
 				prepare();
 			}
-			catch (TransactionException ex) {
+			catch (TransactionException | SQLException ex) {
 				// Wrap the exception, because Spring does not roll back if this callback
 				// throws a TransactionException, such as a timeout.
 				throw prevent(new IllegalStateException(ex.getMessage(), ex));

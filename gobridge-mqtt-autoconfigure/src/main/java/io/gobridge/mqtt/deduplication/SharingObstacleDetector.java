@@ -10,11 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.UnexpectedRollbackException;
 
 import io.gobridge.mqtt.route.transaction.SharingObstacle;
-import io.gobridge.mqtt.transaction.AbortedTransactions;
-import io.gobridge.mqtt.transaction.RollbackCheck;
-import io.gobridge.mqtt.transaction.CommitGuard;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
-import io.gobridge.mqtt.transaction.SqlError;
 import io.gobridge.mqtt.transaction.TransactionRefusals;
 
 /**
@@ -38,12 +34,6 @@ final class SharingObstacleDetector {
 	 * is released or the transaction rolls back.
 	 */
 	private @Nullable SavepointGuard guard;
-
-	/**
-	 * The savepoint of a transaction with a single message, in databases where a rollback
-	 * would otherwise go unnoticed.
-	 */
-	private @Nullable RollbackCheck loneGuard;
 
 	private boolean unguarded;
 
@@ -73,52 +63,16 @@ final class SharingObstacleDetector {
 		}
 	}
 
-	/**
-	 * Sets a savepoint before the handler is called for a single message, if a rollback
-	 * in this database cannot be detected otherwise.
-	 */
-	void guardAlone() {
-		try {
-			this.loneGuard = (this.connection != null) ? RollbackCheck.begin(this.connection, false) : null;
-		}
-		catch (IllegalStateException ex) {
-			// No savepoint can be set: the connection is a lazy proxy, and its routing
-			// data source has no target yet.
-		}
-		catch (SQLException ex) {
-			throw new IllegalStateException("The savepoint of the handler's transaction cannot be set", ex);
-		}
-	}
-
-	/**
-	 * Throws if the database has rolled back work of the handler calls, or would roll it
-	 * back at the commit.
-	 */
+	/** Throws if a transaction with several messages has ended during their calls. */
 	void beforeCommit() {
 		try {
 			if (this.guard != null) {
 				this.guard.release();
 				this.guard = null;
 			}
-			else if (this.loneGuard != null) {
-				this.loneGuard.failIfRolledBack();
-			}
-			else if (this.connection != null) {
-				failIfAborted(this.connection);
-			}
 		}
 		catch (SQLException ex) {
 			throw new IllegalStateException("The transaction of the handler cannot commit", ex);
-		}
-	}
-
-	private static void failIfAborted(Connection connection) throws SQLException {
-		try {
-			AbortedTransactions.failIfAborted(connection);
-		}
-		catch (IllegalStateException ex) {
-			// Nothing to check: the connection is a lazy proxy that the handler has not
-			// used, and its routing data source has no target.
 		}
 	}
 
@@ -157,8 +111,7 @@ final class SharingObstacleDetector {
 		if (TransactionRefusals.contains(failure)) {
 			return SharingObstacle.REFUSED;
 		}
-		if ((DatabaseFailures.has(failure, SqlError.TRANSACTION_ABORTED::is) && !CommitGuard.canConfineErrors())
-				|| (!this.declared && failure instanceof UnexpectedRollbackException)) {
+		if (!this.declared && failure instanceof UnexpectedRollbackException) {
 			return SharingObstacle.CAUGHT_ERROR;
 		}
 		return null;

@@ -42,6 +42,7 @@ final class DeferredRows implements Runnable {
 	/** Adds a row. The future completes when both row and transaction are committed. */
 	CompletableFuture<Void> add(OutboxRow row) {
 		HandlerPublishes.joinsTransaction();
+		this.transaction.countWrite();
 		this.unwritten.put(row.id(), row);
 		CompletableFuture<Void> result = new CompletableFuture<>();
 		this.transaction.enlist((outcome) -> end(row, outcome, result));

@@ -69,6 +69,7 @@ public final class OutboxTransactions {
 			return CompletableFuture.completedFuture(null);
 		}
 		HandlerPublishes.joinsTransaction();
+		transaction.countWrite();
 		CommitCheck check = transaction.check(this, CommitCheck::new);
 		check.table = table;
 		Map<String, String> written = check.written;

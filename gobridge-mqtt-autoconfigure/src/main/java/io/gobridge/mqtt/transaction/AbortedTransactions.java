@@ -106,7 +106,7 @@ public final class AbortedTransactions {
 		public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
 			DriverMethod.registerHints(hints, classLoader);
 			if (JDBC_PRESENT) {
-				LazyConnections.registerHints(hints);
+				JdbcWatcher.registerHints(hints, classLoader);
 			}
 		}
 

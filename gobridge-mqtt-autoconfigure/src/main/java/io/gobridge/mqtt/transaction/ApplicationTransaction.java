@@ -141,6 +141,17 @@ public final class ApplicationTransaction implements TransactionSynchronization,
 		return this.prepared;
 	}
 
+	/** Notes a durable publish, so that the transaction has something to lose. */
+	public void countWrite() {
+		if (this.guard != null) {
+			this.guard.countWrite();
+		}
+	}
+
+	@Nullable GuardedTransaction guard() {
+		return this.guard;
+	}
+
 	void guardWith(@Nullable GuardedTransaction guard) {
 		this.guard = guard;
 	}
@@ -160,7 +171,7 @@ public final class ApplicationTransaction implements TransactionSynchronization,
 	 */
 	void prepare(Runnable flush) {
 		if (this.guard != null) {
-			this.guard.beforeCommit();
+			this.guard.check(flush);
 		}
 		if (!this.lastSteps.isEmpty()) {
 			flush.run();
@@ -216,10 +227,6 @@ public final class ApplicationTransaction implements TransactionSynchronization,
 
 	@Override
 	public void beforeCompletion() {
-		if (this.guard != null) {
-			// Hibernate may release the connection with the commit or rollback.
-			this.guard.restore();
-		}
 		if (!this.tracked) {
 			try {
 				this.checks.values().forEach(Runnable::run);
@@ -259,9 +266,6 @@ public final class ApplicationTransaction implements TransactionSynchronization,
 			default -> Outcome.UNKNOWN;
 		};
 		this.outcome = result;
-		if (this.guard != null) {
-			this.guard.ended(status == STATUS_COMMITTED);
-		}
 		for (int i = 0; i < this.participants.size(); i++) {
 			boolean late = !this.tracked && result == Outcome.COMMITTED && i >= this.participantsAtCommit;
 			report(this.participants.get(i), late ? Outcome.COMMITTED_EARLIER : result);

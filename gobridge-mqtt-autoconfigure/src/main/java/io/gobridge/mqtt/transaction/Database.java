@@ -80,10 +80,6 @@ public record Database(@Nullable String name, Transactions transactions, Tables 
 	private static Database innoDb(String name, int skipsLockedFrom) {
 		IdleTimeout idleTimeout = new IdleTimeout("SET @%3$s = @@SESSION.wait_timeout, SESSION wait_timeout = %2$s",
 				"SET SESSION wait_timeout = @%3$s, @%3$s = NULL", null);
-		String counts = "SHOW SESSION STATUS WHERE Variable_name IN ('" + Transactions.ROLLBACKS + "', '"
-				+ Transactions.ROLLBACK_STATEMENTS + "', '" + Transactions.COMMIT_STATEMENTS
-				+ "', 'Com_begin', 'Com_create_table', 'Com_alter_table', 'Com_drop_table', "
-				+ "'Com_rename_table', 'Com_truncate', 'Com_create_index', 'Com_lock_tables')";
 		LeaseRenewal renewal = (server, table, query, most) -> {
 			int version = server.getDatabaseMajorVersion() * 100 + server.getDatabaseMinorVersion();
 			String skip = (version >= skipsLockedFrom) ? " SKIP LOCKED" : "";
@@ -94,7 +90,7 @@ public record Database(@Nullable String name, Transactions transactions, Tables 
 		};
 		return new Database(name,
 				new Transactions(/* abortOnError= */ false, /* commitImplicitly= */ true,
-						/* isolatedBySql= */ false, idleTimeout, counts),
+						/* isolatedBySql= */ false, idleTimeout, "SELECT @@innodb_rollback_on_timeout"),
 				new Tables(/* alteredByCopy= */ false, /* keepQueryTimeout= */ false, Encoding.OF_COLUMN,
 						BulkWrite.INSERT_IGNORE, null,
 						// The host name is not enough, since containers may share it. So
@@ -180,24 +176,11 @@ public record Database(@Nullable String name, Transactions transactions, Tables 
 	 * PgBouncer later hands to other clients
 	 * @param idleTimeout the SQL that limits how long a transaction may be idle, or
 	 * {@code null} if the database has no such limit
-	 * @param countsQuery a query for the names and values of the database session's
-	 * counters: {@link #ROLLBACKS}, and the counters of statements that end a
-	 * transaction. The counters reveal a rollback even if a handler has caught its
-	 * exception. With {@code null}, such a rollback is not looked for
+	 * @param timeoutRollbackQuery asks whether a lock timeout rolls back the whole
+	 * transaction. With {@code null}, the error's SQL state tells that
 	 */
 	public record Transactions(boolean abortOnError, boolean commitImplicitly, boolean isolatedBySql,
-			@Nullable IdleTimeout idleTimeout, @Nullable String countsQuery) {
-
-		/**
-		 * The name of the counter of rollbacks, which includes rollbacks of single
-		 * statements.
-		 */
-		public static final String ROLLBACKS = "Handler_rollback";
-
-		static final String ROLLBACK_STATEMENTS = "Com_rollback";
-
-		static final String COMMIT_STATEMENTS = "Com_commit";
-
+			@Nullable IdleTimeout idleTimeout, @Nullable String timeoutRollbackQuery) {
 	}
 
 	/**

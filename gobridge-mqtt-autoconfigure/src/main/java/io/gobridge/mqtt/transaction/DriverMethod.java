@@ -8,20 +8,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aot.hint.ExecutableMode;
-import org.springframework.aot.hint.TypeReference;
 import org.springframework.aot.hint.RuntimeHints;
 
 /**
- * Methods of database drivers that JDBC and R2DBC lack. They are called by reflection,
- * since no driver is a dependency.
+ * Methods of database drivers and of Hibernate that JDBC and R2DBC lack. They are called
+ * by reflection, since none of these is a dependency.
  */
 enum DriverMethod {
 
 	POSTGRESQL_TRANSACTION_STATE("org.postgresql.core.BaseConnection", "getTransactionState"),
-
-	POSTGRESQL_AUTOSAVE("org.postgresql.PGConnection", "getAutosave"),
-
-	POSTGRESQL_SET_AUTOSAVE("org.postgresql.PGConnection", "setAutosave", "org.postgresql.jdbc.AutoSave"),
 
 	POSTGRESQL_EXECUTOR("org.postgresql.core.BaseConnection", "getQueryExecutor"),
 
@@ -47,31 +42,29 @@ enum DriverMethod {
 
 	MONGODB_CODE("com.mongodb.MongoException", "getCode"),
 
-	NEO4J_CODE("org.neo4j.driver.exceptions.Neo4jException", "code");
+	NEO4J_CODE("org.neo4j.driver.exceptions.Neo4jException", "code"),
+
+	ENTITY_MANAGER("org.springframework.orm.jpa.EntityManagerHolder", "getEntityManager"),
+
+	HIBERNATE_COORDINATOR("org.hibernate.engine.spi.SharedSessionContractImplementor", "getJdbcCoordinator"),
+
+	HIBERNATE_CONNECTION("org.hibernate.engine.jdbc.spi.JdbcCoordinator", "getLogicalConnection");
 
 	private final String typeName;
 
 	private final String methodName;
 
-	private final List<String> parameterTypes;
-
 	private final @Nullable Method method;
 
-	DriverMethod(String typeName, String methodName, String... parameterTypes) {
+	DriverMethod(String typeName, String methodName) {
 		this.typeName = typeName;
 		this.methodName = methodName;
-		this.parameterTypes = List.of(parameterTypes);
-		this.method = find(typeName, methodName, parameterTypes);
+		this.method = find(typeName, methodName);
 	}
 
-	private static @Nullable Method find(String typeName, String methodName, String[] parameterTypes) {
+	private static @Nullable Method find(String typeName, String methodName) {
 		try {
-			ClassLoader loader = DriverMethod.class.getClassLoader();
-			Class<?>[] parameters = new Class<?>[parameterTypes.length];
-			for (int i = 0; i < parameters.length; i++) {
-				parameters[i] = Class.forName(parameterTypes[i], false, loader);
-			}
-			return Class.forName(typeName, false, loader).getMethod(methodName, parameters);
+			return Class.forName(typeName, false, DriverMethod.class.getClassLoader()).getMethod(methodName);
 		}
 		catch (ReflectiveOperationException | LinkageError ex) {
 			return null;
@@ -82,7 +75,8 @@ enum DriverMethod {
 	 * Returns the driver's own connection behind any proxies, or {@code null} if that
 	 * connection does not have this method.
 	 */
-	@Nullable Object unwrap(Connection connection) throws SQLException {
+	@Nullable Object unwrap(Connection watched) throws SQLException {
+		Connection connection = AbortedTransactions.JDBC_PRESENT ? JdbcWatcher.bypass(watched) : watched;
 		return (this.method != null && connection.isWrapperFor(this.method.getDeclaringClass()))
 				? connection.unwrap(this.method.getDeclaringClass()) : null;
 	}
@@ -94,13 +88,9 @@ enum DriverMethod {
 
 	/** Returns the result, or {@code null} if the target lacks this method. */
 	@Nullable Object call(@Nullable Object target) throws SQLException {
-		return callWith(target);
-	}
-
-	@Nullable Object callWith(@Nullable Object target, Object... arguments) throws SQLException {
 		try {
 			return (this.method != null && this.method.getDeclaringClass().isInstance(target))
-					? this.method.invoke(target, arguments) : null;
+					? this.method.invoke(target) : null;
 		}
 		catch (ReflectiveOperationException ex) {
 			throw new SQLException("The driver's " + this.methodName + " has failed", ex);
@@ -121,8 +111,8 @@ enum DriverMethod {
 	static void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
 		for (DriverMethod each : values()) {
 			hints.reflection()
-				.registerTypeIfPresent(classLoader, each.typeName, (hint) -> hint.withMethod(each.methodName,
-						each.parameterTypes.stream().map(TypeReference::of).toList(), ExecutableMode.INVOKE));
+				.registerTypeIfPresent(classLoader, each.typeName,
+						(hint) -> hint.withMethod(each.methodName, List.of(), ExecutableMode.INVOKE));
 		}
 	}
 

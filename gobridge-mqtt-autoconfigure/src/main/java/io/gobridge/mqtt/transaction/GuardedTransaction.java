@@ -1,41 +1,45 @@
 package io.gobridge.mqtt.transaction;
 
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
 
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.ConnectionProxy;
+
+import io.gobridge.mqtt.transaction.ApplicationTransaction.Outcome;
+import io.gobridge.mqtt.transaction.Database.Transactions;
 
 /**
  * A writing JDBC transaction within a call of a {@link CommitGuard}. Refuses the commit
- * if the database has undone the transaction. Confined to the transaction's thread.
+ * if the database has undone the transaction, unless that loses nothing. It changes no
+ * setting of the connection, since only the application knows whether its {@code catch}
+ * means "continue" or "undo everything". Confined to the transaction's thread. Internal.
  */
-final class GuardedTransaction {
+public final class GuardedTransaction {
 
-	private final CommitGuard.Call call;
+	private final StatementLog log = new StatementLog();
+
+	private final CommitGuard call;
 
 	private final Connection connection;
 
-	/** Whether the engine has begun the transaction. */
-	private final boolean own;
+	/** Whether the log has every statement. */
+	private final boolean complete;
 
-	/** Whether the guard is set, or the transaction no longer needs it. */
-	private boolean prepared;
+	private boolean coversSeveral;
 
-	private @Nullable Autosave autosave;
-
-	private @Nullable RollbackCheck rollbacks;
-
-	/** The outage that kept the guard from being set. */
-	private @Nullable SQLException outage;
-
-	private GuardedTransaction(CommitGuard.Call call, Connection connection) {
+	private GuardedTransaction(CommitGuard call, ConnectionHolder holder, boolean outermost) {
 		this.call = call;
-		this.connection = connection;
-		this.own = call.beginsOwn();
+		this.connection = JdbcWatcher.bypass(holder.getConnection());
+		this.complete = JdbcWatcher.install(holder, this.log);
+		this.coversSeveral = outermost && call.beginsForSeveral();
 	}
 
 	/**
@@ -44,98 +48,109 @@ final class GuardedTransaction {
 	 * @param resources what its manager has bound to the thread
 	 * @return {@code null} if the transaction has no JDBC connection
 	 */
-	static @Nullable GuardedTransaction begin(CommitGuard.Call call, Collection<Object> resources) {
-		GuardedTransaction guarded = null;
+	static @Nullable GuardedTransaction begin(CommitGuard call, Collection<Object> resources, boolean outermost) {
 		try {
 			for (Object resource : resources) {
-				if (guarded == null && resource instanceof ConnectionHolder holder) {
-					guarded = new GuardedTransaction(call, holder.getConnection());
-					if (LazyConnections.isUnopened(guarded.connection)) {
-						LazyConnections.beforeUse(holder, guarded::prepare);
-					}
-					else {
-						guarded.prepare();
-					}
+				if (resource instanceof ConnectionHolder holder) {
+					return new GuardedTransaction(call, holder, outermost);
 				}
 			}
-		}
-		catch (SQLException ex) {
-			Objects.requireNonNull(guarded).outage = ex;
 		}
 		catch (RuntimeException ex) {
 			// The manager cannot provide its connection, so the handler cannot use it.
 		}
-		return guarded;
+		return null;
 	}
 
-	/** Sets the guard once. Throws only in an outage. */
-	private void prepare() throws SQLException {
-		if (this.prepared) {
-			return;
+	/**
+	 * Returns the guard of the transaction that the engine has just begun for a handler.
+	 * The commit of that transaction settles the call.
+	 * @param holder its connection
+	 * @return a new guard if the manager is not tracked
+	 */
+	public static @Nullable GuardedTransaction own(ConnectionHolder holder) {
+		CommitGuard call = Objects.requireNonNullElseGet(CommitGuard.current(), () -> new CommitGuard(1, false));
+		call.settled(false);
+		ApplicationTransaction transaction = TransactionTracker.current();
+		GuardedTransaction guard = (transaction != null) ? transaction.guard() : null;
+		if (transaction != null) {
+			transaction.enlist((outcome) -> call.settled(outcome == Outcome.COMMITTED));
 		}
-		try {
-			if (Database.of(this.connection).transactions().abortOnError()) {
-				this.autosave = this.call.beginsAbortable() ? Autosave.switchOn(this.connection) : null;
-			}
-			else if (!this.own) {
-				this.rollbacks = RollbackCheck.begin(this.connection, true);
-			}
+		if (guard == null) {
+			return begin(call, List.of(holder), true);
 		}
-		catch (SQLException ex) {
-			// After any other failure, the driver or pool does not support the guard.
-			if (DatabaseFailures.isUnavailable(ex)) {
-				throw ex;
-			}
-		}
-		this.prepared = true;
+		guard.coversSeveral = call.hasSeveral();
+		return guard;
+	}
+
+	/**
+	 * Marks the end of the engine's own statements, which are no writes of the handler.
+	 */
+	public void handlerBegins() {
+		this.log.clear();
+	}
+
+	/** Counts a write that may not pass the connection. */
+	void countWrite() {
+		this.log.attempted(null);
 	}
 
 	/**
 	 * Throws if the transaction must not commit. That includes any commit after a refused
-	 * one, since the call will be repeated. The exception is no
-	 * {@code TransactionException}, after which Spring would not roll back.
+	 * one, since the call fails. The exception is no {@code TransactionException}, after
+	 * which Spring would not roll back.
+	 * @param flush sends the pending changes of JPA
+	 * @return whether the database may have undone the transaction without a loss
 	 */
-	void beforeCommit() {
+	public boolean check(Runnable flush) {
 		this.call.failIfRefused();
 		try {
-			if (this.outage != null) {
-				throw this.outage;
+			// Only the proxy's description tells this without opening the connection.
+			if (this.connection instanceof ConnectionProxy
+					&& this.connection.toString().startsWith("Lazy Connection proxy")) {
+				return false;
 			}
-			if (this.rollbacks != null) {
-				this.rollbacks.failIfRolledBack();
+			Transactions database = Database.of(this.connection).transactions();
+			if (!database.abortOnError()) {
+				failIfRolledBack(database);
+				return false;
 			}
-			else if (!LazyConnections.isUnopened(this.connection)) {
-				AbortedTransactions.failIfAborted(this.connection);
+			if (hasNothingToLose()) {
+				flush.run();
 			}
+			if (hasNothingToLose()) {
+				return true;
+			}
+			AbortedTransactions.failIfAborted(this.connection);
+			return false;
 		}
 		catch (SQLException ex) {
-			if (SqlError.TRANSACTION_ABORTED.is(ex)) {
-				this.call.aborted();
-			}
-			throw this.call.refuse(new IllegalStateException(DatabaseFailures.isUnavailable(ex)
-					? "The transaction has lost its connection to the database"
-					: "The database has rolled back the transaction after an SQL error that the handler caught. "
-							+ "Let SQL errors propagate, or confine them to a savepoint",
+			throw this.call.refuse(new IllegalStateException(
+					DatabaseFailures.isUnavailable(ex) ? "The transaction has lost its connection to the database"
+							: "The database has rolled back the transaction after an SQL error that the handler caught",
 					ex));
 		}
-		if (this.own) {
-			this.call.committed(true);
+	}
+
+	private boolean hasNothingToLose() {
+		return this.complete && !this.coversSeveral && this.log.hasNothingToLose(this.call.hasSeveral());
+	}
+
+	private void failIfRolledBack(Transactions database) throws SQLException {
+		SQLException rollback = this.log.rollback();
+		if (rollback != null) {
+			throw rollback;
+		}
+		SQLException timeout = this.log.lockTimeout();
+		String query = database.timeoutRollbackQuery();
+		if (timeout != null && ((query != null) ? isTrue(query) : DatabaseFailures.isRollback(timeout))) {
+			throw timeout;
 		}
 	}
 
-	/** Undoes the changes to the connection, before it can return to its pool. */
-	void restore() {
-		this.prepared = true;
-		if (this.autosave != null) {
-			this.autosave.restore();
-			this.autosave = null;
-		}
-	}
-
-	void ended(boolean committed) {
-		restore();
-		if (this.own && !committed) {
-			this.call.committed(false);
+	private boolean isTrue(String query) throws SQLException {
+		try (Statement statement = this.connection.createStatement(); ResultSet row = statement.executeQuery(query)) {
+			return row.next() && row.getBoolean(1);
 		}
 	}
 

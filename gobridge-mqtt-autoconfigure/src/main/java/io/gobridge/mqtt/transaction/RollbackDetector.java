@@ -12,9 +12,7 @@ public final class RollbackDetector {
 
 	private static final ThreadLocal<@Nullable RollbackDetector> CURRENT = new ThreadLocal<>();
 
-	/**
-	 * Whether the database has ignored a commit, or the connection was lost during one.
-	 */
+	/** Whether the connection was lost during a commit. */
 	private boolean aborted;
 
 	/** Whether any work may have been undone, including by a rollback to a savepoint. */

@@ -51,11 +51,11 @@ public enum SqlError {
 		.or(state("40000").and(code(3101)))),
 
 	/**
-	 * The whole transaction is rolled back. The error code is MariaDB's, for a conflict
-	 * under {@code innodb_snapshot_isolation}. MariaDB's driver reports the state 25S03
-	 * after it has reconnected.
+	 * The whole transaction is rolled back. The codes are MariaDB's conflict under
+	 * {@code innodb_snapshot_isolation}, and InnoDB's full lock table. MariaDB's driver
+	 * reports the state 25S03 after it has reconnected.
 	 */
-	ROLLED_BACK(state("40.*|25S03").or(state("HY000").and(code(1020)))),
+	ROLLED_BACK(state("40.*|25S03").or(state("HY000").and(code(1020, 1206)))),
 
 	/** PostgreSQL refuses a statement, because an earlier one has failed. */
 	TRANSACTION_ABORTED(state("25P02")),
@@ -67,8 +67,11 @@ public enum SqlError {
 	 */
 	READ_ONLY_THAT_ABORTS(state("25006").and(code(0))),
 
-	/** A savepoint does not exist, as MySQL and MariaDB report it. */
-	NO_SUCH_SAVEPOINT(code(1305)),
+	/**
+	 * InnoDB's lock timeout, which undoes only its statement by default. MySQL's driver
+	 * gives it the state of a rollback all the same.
+	 */
+	INNODB_LOCK_TIMEOUT(code(1205)),
 
 	/** A statement exceeds MySQL's or MariaDB's {@code max_allowed_packet}. */
 	PACKET_TOO_LARGE(code(1153)),

@@ -152,9 +152,9 @@ public final class TransactionTracker implements TransactionExecutionListener {
 				frame.resources.put(key, resource);
 			}
 		});
-		CommitGuard.Call call = CommitGuard.current();
+		CommitGuard call = CommitGuard.current();
 		if (call != null && AbortedTransactions.JDBC_PRESENT && !execution.isReadOnly()) {
-			frame.transaction.guardWith(GuardedTransaction.begin(call, frame.resources.values()));
+			frame.transaction.guardWith(GuardedTransaction.begin(call, frame.resources.values(), frame.outer == null));
 		}
 		if (TransactionSynchronizationManager.isSynchronizationActive()) {
 			TransactionSynchronizationManager.registerSynchronization(frame.transaction);
@@ -171,15 +171,8 @@ public final class TransactionTracker implements TransactionExecutionListener {
 				}
 			});
 			frame.committing = true;
-			RollbackDetector detector = frame.detector();
-			boolean several = frame.transaction.acknowledgesSeveral();
-			if ((several || detector != null) && frame.isAborted()) {
-				if (several) {
-					frame.transaction.aborted();
-				}
-				if (detector != null) {
-					detector.aborted();
-				}
+			if (frame.transaction.acknowledgesSeveral() && frame.isAborted()) {
+				frame.transaction.aborted();
 			}
 		}
 	}

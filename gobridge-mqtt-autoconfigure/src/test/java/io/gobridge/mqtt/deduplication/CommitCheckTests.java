@@ -77,7 +77,7 @@ class CommitCheckTests {
 
 	private void catchAnError() {
 		assertThatExceptionOfType(DataAccessException.class)
-			.isThrownBy(() -> new JdbcTemplate(this.database).execute("select 1 / 0"));
+			.isThrownBy(() -> new JdbcTemplate(this.database).execute("create table result as select 1 / 0"));
 	}
 
 	private int keys() {
@@ -92,7 +92,7 @@ class CommitCheckTests {
 				public void beforeCommit(boolean readOnly) {
 					catchAnError();
 				}
-			}))).withMessageContaining("confine them to a savepoint");
+			}))).withMessageContaining("an SQL error that the handler caught");
 
 		assertThat(keys()).isZero();
 	}
@@ -112,7 +112,7 @@ class CommitCheckTests {
 		}
 
 		assertThatException().isThrownBy(() -> handle((transaction) -> catchAnError()))
-			.withMessageContaining("confine them to a savepoint");
+			.withMessageContaining("an SQL error that the handler caught");
 
 		handle((transaction) -> {
 		});
@@ -124,7 +124,7 @@ class CommitCheckTests {
 		assertThatException().isThrownBy(() -> handle((transaction) -> {
 			catchAnError();
 			transaction.getConnection().rollback();
-		})).withMessageContaining("confine them to a savepoint");
+		})).withMessageContaining("an SQL error that the handler caught");
 		assertThat(keys()).isZero();
 	}
 

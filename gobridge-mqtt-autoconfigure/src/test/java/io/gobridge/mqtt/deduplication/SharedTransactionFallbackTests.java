@@ -108,14 +108,11 @@ class SharedTransactionFallbackTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "unsupported", "refused", "ignored" })
 	void aDriverThatCannotReleaseSavepointsSharesNothing(String release, CapturedOutput output) {
-		// The first release belongs to the message that blocks the handler.
-		AtomicBoolean first = new AtomicBoolean(true);
-		start(withRelease(DatabaseKind.MARIADB.createEmpty(), (call) -> switch (first.getAndSet(false) ? "" : release) {
+		start(withRelease(DatabaseKind.MARIADB.createEmpty(), (call) -> switch (release) {
 			case "unsupported" -> throw new SQLFeatureNotSupportedException("not supported", "0A000");
 			case "refused" -> throw new SQLException("not supported");
 			default -> null;
 		}));
-		loseTransactionOnceIn(6);
 
 		deliver(1, 20);
 
@@ -197,7 +194,8 @@ class SharedTransactionFallbackTests {
 	void aCallThatIsRepeatedAfterACaughtErrorPublishesOnce(CapturedOutput output) {
 		this.application = new SharingApplication(BROKER, DatabaseKind.POSTGRESQL.createEmpty(), true, (context) -> {
 		});
-		createTotals();
+		TransactionTemplate inner = new TransactionTemplate(
+				this.application.context.getBean(PlatformTransactionManager.class));
 		MqttTemplate mqtt = this.application.context.getBean(MqttTemplate.class);
 		this.application.registry()
 			.register(
@@ -206,7 +204,9 @@ class SharedTransactionFallbackTests {
 						this.application.jdbc.update("insert into handled values (?, 0)", id);
 						mqtt.publishDurably("stored", String.valueOf(id), PublishOptions.builder().qos(1).build());
 						try {
-							this.application.jdbc.update("insert into total values (0, 0)");
+							inner.executeWithoutResult((status) -> {
+								throw new DuplicateKeyException("of the test");
+							});
 						}
 						catch (DuplicateKeyException ex) {
 							mqtt.publishDurably("stored", String.valueOf(-id), PublishOptions.builder().qos(1).build());
@@ -220,8 +220,7 @@ class SharedTransactionFallbackTests {
 		await().until(() -> this.application.registry().find("devices").snapshot().handled() == 3);
 		assertThat(this.application.rows()).containsExactly(1, 2, 3);
 		await().untilAsserted(() -> assertThat(this.application.replies()).containsExactly(1, -1, 2, -2, 3, -3));
-		assertThat(output).containsOnlyOnce("route 'devices' has continued after an SQL error")
-			.doesNotContain("uses one transaction per message");
+		assertThat(output).containsOnlyOnce("route 'devices' uses one transaction per message");
 	}
 
 	@Test

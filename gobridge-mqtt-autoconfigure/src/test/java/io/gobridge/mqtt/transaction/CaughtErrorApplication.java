@@ -1,9 +1,11 @@
 package io.gobridge.mqtt.transaction;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
@@ -13,6 +15,8 @@ import javax.sql.DataSource;
 import com.zaxxer.hikari.HikariDataSource;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.deadletter.DeadLetterFilter;
+import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.harness.RunningApplication;
 import io.gobridge.mqtt.harness.TestApplication;
@@ -53,6 +57,8 @@ final class CaughtErrorApplication implements AutoCloseable {
 	/** The number of each call since the last {@link #deliver}. */
 	final List<Integer> calls = new CopyOnWriteArrayList<>();
 
+	volatile Consumer<List<Integer>> batchScript;
+
 	private final RunningApplication running;
 
 	private final TestClient device;
@@ -65,6 +71,7 @@ final class CaughtErrorApplication implements AutoCloseable {
 		this.jdbc = new JdbcTemplate(proxy.apply(this.pool));
 		this.jdbc.execute("create table reading (id int)");
 		this.jdbc.execute("create table device (id int primary key)");
+		this.jdbc.execute("create table payment (id int primary key)");
 		this.jdbc.execute("insert into device values (1), (2)");
 		this.running = TestApplication.of(TestApplication.StarterWithDatabase.class, Transactions.class)
 			.properties("spring.application.name=meters")
@@ -102,14 +109,26 @@ final class CaughtErrorApplication implements AutoCloseable {
 		this.running.bean(Readings.class).run(work);
 	}
 
-	/** Adds a route without {@code @Transactional}, whose topic is its id. */
+	/** Adds a route without {@code @Transactional}, whose topics begin with its id. */
 	String route(UnaryOperator<MqttRouteDefinitionBuilder> settings) {
 		String id = UUID.randomUUID().toString();
 		MqttRouteDefinitionBuilder route = MqttRouteDefinition.builder(id)
-			.topic(id)
+			.topic(id + "/+")
 			.handler((delivery) -> call(new String(delivery.payload(), StandardCharsets.UTF_8)));
 		registry().register(settings.apply(route).build()).join();
 		return id;
+	}
+
+	/** Adds a route with batches of 100 and no {@code @Transactional}. */
+	String batchRoute(UnaryOperator<MqttRouteDefinitionBuilder> settings) {
+		return route((route) -> settings.apply(route.batchSize(100).batchTimeout(Duration.ofMillis(200)))
+			.batchHandler(String.class, (payloads, contexts) -> callBatch(payloads)));
+	}
+
+	private void callBatch(List<String> payloads) {
+		List<Integer> numbers = payloads.stream().map(Integer::valueOf).toList();
+		this.calls.addAll(numbers);
+		this.batchScript.accept(numbers);
 	}
 
 	private void call(String payload) {
@@ -123,23 +142,36 @@ final class CaughtErrorApplication implements AutoCloseable {
 	 * once each message is handled or a dead letter.
 	 */
 	List<Integer> deliver(String route, int count, IntConsumer script) {
+		return deliver(route, IntStream.rangeClosed(1, count).boxed().toList(), script);
+	}
+
+	List<Integer> deliver(String route, List<Integer> numbers, IntConsumer script) {
 		this.jdbc.update("delete from reading");
+		this.jdbc.update("delete from payment");
 		this.calls.clear();
 		this.script = script;
-		long expected = settled(route) + count;
+		long expected = settled(route) + numbers.size();
 		registry().pause(route).join();
-		IntStream.rangeClosed(1, count).forEach((number) -> this.device.publish(route, 1, String.valueOf(number)));
+		numbers.forEach((number) -> this.device.publish(route + "/" + number % 16, 1, String.valueOf(number)));
 		registry().resume(route).join();
 		await().until(() -> settled(route) >= expected);
 		return this.jdbc.queryForList("select id from reading order by id", Integer.class);
 	}
 
 	private long settled(String route) {
-		return registry().find(route).snapshot().handled() + deadLetters();
+		return registry().find(route).snapshot().handled() + registry().find(route).duplicates() + deadLetters();
 	}
 
 	long deadLetters() {
 		return this.running.bean(MqttDeadLetters.class).count();
+	}
+
+	/** Returns the dead letters, and deletes them. */
+	List<DeadLetterMetadata> takeDeadLetters() {
+		MqttDeadLetters letters = this.running.bean(MqttDeadLetters.class);
+		List<DeadLetterMetadata> all = letters.list(DeadLetterFilter.ALL, null, 100);
+		all.forEach((letter) -> letters.delete(letter.id()));
+		return all;
 	}
 
 	DefaultMqttRouteRegistry registry() {
@@ -166,11 +198,17 @@ final class CaughtErrorApplication implements AutoCloseable {
 			this.application = application;
 		}
 
-		@MqttRoute(id = "single", topic = "single")
-		@MqttRoute(id = "shared", topic = "shared", transactionSize = "100")
+		@MqttRoute(id = "single", topic = "single/+")
+		@MqttRoute(id = "shared", topic = "shared/+", transactionSize = "100")
 		@Transactional
 		void store(String payload) {
 			this.application.call(payload);
+		}
+
+		@MqttRoute(id = "batch", topic = "batch/+", batchSize = "100", batchTimeout = "200ms")
+		@Transactional
+		void storeAll(List<String> payloads) {
+			this.application.callBatch(payloads);
 		}
 
 		@Transactional

@@ -13,15 +13,18 @@ import javax.sql.DataSource;
 import com.zaxxer.hikari.HikariDataSource;
 import io.gobridge.mqtt.harness.DataSources;
 import io.gobridge.mqtt.store.DatabaseKind;
+import io.gobridge.mqtt.store.MariaDb;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.PGConnection;
 
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
@@ -29,7 +32,10 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.catchException;
 import static org.mockito.AdditionalAnswers.delegatesTo;
 import static org.mockito.BDDMockito.willReturn;
 import static org.mockito.Mockito.mock;
@@ -44,8 +50,6 @@ class CommitGuardTests {
 	@AutoClose
 	private final HikariDataSource pool = new HikariDataSource();
 
-	private final CommitGuard guard = new CommitGuard("readings");
-
 	private final JdbcTemplate jdbc = new JdbcTemplate();
 
 	private final TransactionTemplate transaction = new TransactionTemplate();
@@ -53,7 +57,11 @@ class CommitGuardTests {
 	private int calls;
 
 	private void connect(DatabaseKind kind) {
-		this.pool.setDataSource(kind.createEmpty());
+		connect(kind.createEmpty());
+	}
+
+	private void connect(DataSource database) {
+		this.pool.setDataSource(database);
 		this.pool.setMaximumPoolSize(1);
 		new JdbcTemplate(this.pool).execute("create table reading (id int)");
 		new JdbcTemplate(this.pool).execute("create table device (id int primary key)");
@@ -69,10 +77,10 @@ class CommitGuardTests {
 	}
 
 	private void handle(Runnable handler) throws Exception {
-		this.guard.call(() -> this.transaction.execute((status) -> {
+		new CommitGuard(1, false).call(() -> this.transaction.execute((status) -> {
 			handler.run();
 			return ++this.calls;
-		}), () -> true);
+		}));
 	}
 
 	private void insert(int id) {
@@ -111,7 +119,7 @@ class CommitGuardTests {
 	}
 
 	@Test
-	void mariaDbGetsTwoFurtherRequestsEvenIfAnErrorIsCaught() throws Exception {
+	void mariaDbGetsNoFurtherRequestEvenIfAnErrorIsCaught() throws Exception {
 		connect(DatabaseKind.MARIADB);
 		Runnable handler = () -> {
 			insert(1);
@@ -125,7 +133,7 @@ class CommitGuardTests {
 		start = requests();
 		handle(handler);
 
-		assertThat(requests() - start).isEqualTo(unguarded + 2);
+		assertThat(requests() - start).isEqualTo(unguarded);
 		assertThat(this.calls).isEqualTo(2);
 	}
 
@@ -150,7 +158,7 @@ class CommitGuardTests {
 	}
 
 	@Test
-	void aHandlerThatCommitsOnlySometimesIsRepeatedAtMostOnce() throws Exception {
+	void aHandlerThatCommitsOnlySometimesIsNotRepeated() throws Exception {
 		connect(DatabaseKind.MARIADB);
 		catchDuplicate();
 		handle(() -> insert(1));
@@ -160,7 +168,7 @@ class CommitGuardTests {
 				this.jdbc.execute("create table if not exists device" + id + " (id int)");
 			});
 		}
-		assertThat(rows()).containsExactly(1, 2, 2, 3, 4);
+		assertThat(rows()).containsExactly(1, 2, 3, 4);
 	}
 
 	@ParameterizedTest
@@ -177,7 +185,7 @@ class CommitGuardTests {
 	}
 
 	@Test
-	void aLazyConnectionToPostgreSqlStaysLazyAndGetsAutosave() throws Exception {
+	void aLazyConnectionToPostgreSqlStaysLazyAndIsGuarded() throws Exception {
 		connect(DatabaseKind.POSTGRESQL);
 		AtomicInteger borrowed = new AtomicInteger();
 		use(new LazyConnectionDataSourceProxy(DataSources.counting(this.pool, borrowed)));
@@ -187,11 +195,11 @@ class CommitGuardTests {
 		});
 		assertThat(borrowed).hasValue(0);
 
-		handle(() -> {
+		assertThatIllegalStateException().isThrownBy(() -> handle(() -> {
 			insert(2);
 			catchDuplicate();
-		});
-		assertThat(rows()).containsExactly(1, 2);
+		}));
+		assertThat(rows()).containsExactly(1);
 	}
 
 	@Test
@@ -210,18 +218,43 @@ class CommitGuardTests {
 		routing.setDefaultTargetDataSource(DatabaseKind.MARIADB.createEmpty());
 		routing.afterPropertiesSet();
 		use(new LazyConnectionDataSourceProxy(routing));
-		long before = savepoints();
 		handle(() -> {
 			tenant.set("north");
 			insert(1);
 		});
 		assertThat(rows()).containsExactly(1);
-		assertThat(savepoints()).as("the transaction is guarded").isEqualTo(before + 1);
 	}
 
-	private long savepoints() {
-		return new JdbcTemplate(this.pool).queryForObject("show session status like 'Com_savepoint'",
-				(row, number) -> row.getLong(2));
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void aCaughtLockTimeoutFailsTheCommitOnlyIfTheServerHasRolledBack(boolean rollsBack) throws Exception {
+		try (MariaDb server = rollsBack ? MariaDb.startWith("--innodb-rollback-on-timeout") : MariaDb.start();
+				Connection rival = server.dataSource().getConnection()) {
+			connect(server.dataSource());
+			rival.setAutoCommit(false);
+			rival.createStatement().execute("delete from device");
+			Exception refusal = catchException(() -> handle(() -> {
+				insert(1);
+				this.jdbc.execute("set innodb_lock_wait_timeout = 1");
+				assertThatException().isThrownBy(() -> this.jdbc.update("delete from device"));
+				insert(2);
+			}));
+			rival.rollback();
+			assertThat(refusal != null && DatabaseFailures.isLockConflict(refusal)).isEqualTo(rollsBack);
+			assertThat(rows()).isEqualTo(rollsBack ? List.of() : List.of(1, 2));
+		}
+	}
+
+	@Test
+	void aConnectionWithoutAPoolKeepsTheInterfacesOfItsDriver() throws Exception {
+		DataSource database = DatabaseKind.POSTGRESQL.createEmpty();
+		use(database);
+		handle(() -> {
+			Connection connection = DataSourceUtils.getConnection(database);
+			assertThat(connection).isInstanceOf(PGConnection.class).isEqualTo(DataSourceUtils.getConnection(database));
+			this.jdbc.execute((Statement statement) -> assertThat(statement.getConnection()).isSameAs(connection));
+		});
+		assertThat(this.calls).isOne();
 	}
 
 }

@@ -110,7 +110,8 @@ class DatabaseRequestsTests {
 				(database) -> invokeMethod(keyTable(database), "findExpired", 0L, 1L, 1));
 		list("The remedy for the table of keys",
 				(database) -> database.requests.add(invokeMethod(getField(keyTable(database), "schema"), "remedy")));
-		list("The guard of one message", (database) -> RollbackCheck.begin(database.getConnection(), true));
+		list("The effect of a lock timeout", (database) -> database.requests
+			.add(String.valueOf(Database.of(database.getConnection()).transactions().timeoutRollbackQuery())));
 		list("The idle timeout in the guard of several messages", ".*idle_in.*", (database) -> {
 			Object timeout = create("deduplication.HandlerIdleTimeout", "s", Duration.ofMillis(1500),
 					SessionClock.SYSTEM);

@@ -11,9 +11,9 @@ public enum SharingObstacle {
 			"a shared transaction met a deadlock or another lock conflict. It keeps the locks of all its messages "
 					+ "until it commits. Set concurrency=1, or choose orderBy so that one lane changes each row"),
 
-	/** The handler has continued after an error that dooms the transaction. */
+	/** The handler has continued after a failure that forces a rollback. */
 	CAUGHT_ERROR(true,
-			"its handler caught an SQL error or the failure of a transactional method, after which the transaction "
+			"its handler caught the failure of JPA or of a transactional method, after which the transaction "
 					+ "cannot commit. Avoid the error, for example with ON CONFLICT, or confine it to a savepoint"),
 
 	/**
@@ -23,9 +23,8 @@ public enum SharingObstacle {
 	 */
 	ENDED_IN_CALL(false,
 			"a shared transaction ended during a call, through a stored procedure or statement that commits or rolls "
-					+ "back, or a deadlock or other conflict that the handler caught. Its messages are repeated, which "
-					+ "doubles the rows that were committed. Let SQL errors propagate, remove that commit, or remove "
-					+ "transactionSize"),
+					+ "back. Its messages are repeated, which doubles the rows that were committed. Remove that "
+					+ "commit, or remove transactionSize"),
 
 	/**
 	 * The handler did something that is refused inside a running transaction, such as

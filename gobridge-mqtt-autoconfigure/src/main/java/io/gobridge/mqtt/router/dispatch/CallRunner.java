@@ -7,7 +7,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.message.AckMode;
@@ -68,8 +67,6 @@ public final class CallRunner {
 
 	private final HandlerLife life;
 
-	private final CommitGuard commits;
-
 	private final ReplyHandling replies;
 
 	private final AnsweredRequests answered;
@@ -80,8 +77,6 @@ public final class CallRunner {
 	/** Whether only the message's order key waits, and only for the work. */
 	private final boolean awaitsByKey;
 
-	private final BooleanSupplier prepareRepeat = this::prepareRepeat;
-
 	private volatile CallRecorder recorder = CallRecorder.NONE;
 
 	CallRunner(RouterContext context, Route route, HandlerLife life, ReplyHandling replies, AnsweredRequests answered) {
@@ -91,7 +86,6 @@ public final class CallRunner {
 		this.transactional = route.registration().transactionalHandler();
 		this.context = context;
 		this.life = life;
-		this.commits = new CommitGuard(route.id());
 		this.replies = replies;
 		this.answered = answered;
 		Boolean own = route.definition().awaitCompletion();
@@ -157,7 +151,7 @@ public final class CallRunner {
 		RoutedDelivery delivery = single.get(0);
 		AttemptAcknowledgment acknowledgment = delivery.beginAttempt();
 		try {
-			CompletionStage<?> stage = intercepted(single, () -> invoke(delivery, acknowledgment), true);
+			CompletionStage<?> stage = intercepted(single, () -> invoke(delivery, acknowledgment));
 			if (stage == null) {
 				// Checks for a rolled-back acknowledgement only after the interceptors
 				// have run, since an interceptor may be the one that ends the
@@ -224,7 +218,7 @@ public final class CallRunner {
 	HandlerCall batch(List<RoutedDelivery> deliveries, Callable<List<Object>> values, RollbackDetector detector) {
 		return new HandlerCall(deliveries, deliveries.get(0).attempts(), (call) -> {
 			deliveries.forEach(RoutedDelivery::countAttempt);
-			return intercepted(deliveries, () -> invoke(call, values.call(), detector), true);
+			return intercepted(deliveries, () -> invoke(call, values.call(), detector));
 		});
 	}
 
@@ -282,7 +276,7 @@ public final class CallRunner {
 			HandlerPublishes handlerPublishes = HandlerPublishes.start(ignoredPublishes(deliveries));
 			try {
 				// If the transaction fails, its messages are repeated singly.
-				return intercepted(deliveries, () -> transaction.run(running), false);
+				return intercepted(deliveries, () -> transaction.run(running));
 			}
 			finally {
 				List<DurablePublishFuture> publishes = handlerPublishes.stop();
@@ -372,23 +366,16 @@ public final class CallRunner {
 	}
 
 	private @Nullable CompletionStage<?> intercepted(List<RoutedDelivery> deliveries,
-			Callable<@Nullable CompletionStage<?>> work, boolean repeatable) throws Exception {
+			Callable<@Nullable CompletionStage<?>> work) throws Exception {
 		Callable<@Nullable CompletionStage<?>> guarded = withInterceptors(deliveries, work);
+		CommitGuard commits = new CommitGuard(deliveries.size(),
+				this.handler instanceof BatchRouteHandler batch && batch.transaction() != null);
 		// If the work fails with a socket timeout, pools().call() waits for the SQL
 		// statements that are still running in the database. The interceptors run inside
 		// pools().call() too, since their transactions may also time out.
 		return this.context.ports()
 			.pools()
-			.call(this.route.id(), () -> this.commits.<@Nullable CompletionStage<?>>call(guarded,
-					repeatable ? this.prepareRepeat : () -> false));
-	}
-
-	private boolean prepareRepeat() {
-		if (AbandonableCall.isCurrentAbandoned() || this.life.isStopped()) {
-			return false;
-		}
-		HandlerPublishes.forgetRolledBack();
-		return true;
+			.call(this.route.id(), () -> commits.<@Nullable CompletionStage<?>>call(guarded));
 	}
 
 	private Callable<@Nullable CompletionStage<?>> withInterceptors(List<RoutedDelivery> deliveries,

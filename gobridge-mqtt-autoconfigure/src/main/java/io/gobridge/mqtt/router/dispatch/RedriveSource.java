@@ -24,6 +24,7 @@ import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.ValueFreeText;
+import io.gobridge.mqtt.transaction.UndoneTransactionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -163,7 +164,9 @@ public final class RedriveSource implements Settlement, Recovery {
 			return new NotHandledException(key.isKeyReused() ? "Its key was used for another payload" : "It has no key",
 					failure);
 		}
-		ValueFreeText.unmark(failure);
+		if (!(failure instanceof UndoneTransactionException)) {
+			ValueFreeText.unmark(failure);
+		}
 		return failure;
 	}
 

@@ -37,6 +37,7 @@ import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.micrometer.observation.Observation;
+import io.gobridge.mqtt.transaction.UndoneTransactionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -274,7 +275,7 @@ public final class RoutedDelivery implements LaneTask, DeferredAcknowledgment.Ta
 	}
 
 	void failed(Throwable failure) {
-		this.recovery.failed(this, failure);
+		this.recovery.failed(this, UndoneTransactionException.explain(failure));
 	}
 
 	/** Its call has ended, as {@link CallRunner.Outcome} tells. */
@@ -333,10 +334,11 @@ public final class RoutedDelivery implements LaneTask, DeferredAcknowledgment.Ta
 				this.runner.tell(failure);
 				// Its key waits through the retries, unless the inbox holds the key for
 				// them.
-				this.recovery.failedLater(this, place, Futures.unwrap(failure), () -> {
-					endWork();
-					stages.decrementAndGet();
-				});
+				this.recovery.failedLater(this, place, UndoneTransactionException.explain(Futures.unwrap(failure)),
+						() -> {
+							endWork();
+							stages.decrementAndGet();
+						});
 				return;
 			}
 			try {

@@ -8,6 +8,7 @@ import io.gobridge.mqtt.publish.HandlerPublishes;
 import io.gobridge.mqtt.route.MqttConversionException;
 import io.gobridge.mqtt.route.PayloadValidationException;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
+import io.gobridge.mqtt.transaction.UndoneTransactionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,7 @@ final class RetryableFailures {
 		this.named.put(MqttConversionException.class, false);
 		this.named.put(PayloadValidationException.class, false);
 		this.named.put(HandlerPublishes.NotStoredException.class, false);
+		this.named.put(UndoneTransactionException.class, false);
 		notRetryable.forEach((type) -> this.named.put(type, false));
 		retryable.forEach((type) -> this.named.put(type, true));
 	}
