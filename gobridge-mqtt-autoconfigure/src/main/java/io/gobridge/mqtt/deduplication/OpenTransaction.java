@@ -134,6 +134,8 @@ final class OpenTransaction {
 		CURRENT.set(this);
 		try {
 			T result = work.call();
+			// JPA's manager would notice this only after the before-commit callbacks.
+			failIfRollbackOnly();
 			if (TransactionSynchronizationManager.isSynchronizationActive()) {
 				TransactionSynchronizationManager.registerSynchronization(new LastCallback());
 			}
@@ -270,10 +272,14 @@ final class OpenTransaction {
 	}
 
 	void flush() {
+		failIfRollbackOnly();
+		this.status.flush();
+	}
+
+	private void failIfRollbackOnly() {
 		if (this.status.isRollbackOnly()) {
 			throw new UnexpectedRollbackException("The handler has marked its transaction as rollback-only");
 		}
-		this.status.flush();
 	}
 
 	/**

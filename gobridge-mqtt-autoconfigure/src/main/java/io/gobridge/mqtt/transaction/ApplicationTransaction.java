@@ -262,7 +262,8 @@ public final class ApplicationTransaction implements TransactionSynchronization,
 			case STATUS_COMMITTED -> this.doubtful ? Outcome.UNKNOWN : Outcome.COMMITTED;
 			// If the commit was attempted, it may have succeeded: a commit whose answer
 			// was lost can be reported as a rollback.
-			case STATUS_ROLLED_BACK -> this.prepared ? Outcome.UNKNOWN : Outcome.ROLLED_BACK;
+			case STATUS_ROLLED_BACK -> (this.prepared && (this.guard == null || this.guard.mayHaveSentCommit()))
+					? Outcome.UNKNOWN : Outcome.ROLLED_BACK;
 			default -> Outcome.UNKNOWN;
 		};
 		this.outcome = result;

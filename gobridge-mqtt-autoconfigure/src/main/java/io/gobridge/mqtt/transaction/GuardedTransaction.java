@@ -132,6 +132,11 @@ public final class GuardedTransaction {
 		}
 	}
 
+	/** A commit can fail before it is sent, as in JPA's last flush. */
+	boolean mayHaveSentCommit() {
+		return !this.complete || this.log.isCommitSent();
+	}
+
 	private boolean hasNothingToLose() {
 		return this.complete && !this.coversSeveral && this.log.hasNothingToLose(this.call.hasSeveral());
 	}

@@ -141,6 +141,7 @@ final class JdbcWatcher implements InvocationHandler {
 			case "unwrap", "getTargetConnection", "getCopyAPI", "getLargeObjectAPI", "insertRow", "updateRow",
 					"deleteRow" ->
 				this.log.attempted(null);
+			case "commit" -> this.log.commits();
 			default -> {
 			}
 		}

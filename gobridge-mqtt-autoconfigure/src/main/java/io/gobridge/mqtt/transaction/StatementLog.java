@@ -28,6 +28,8 @@ final class StatementLog {
 
 	private int writes;
 
+	private boolean commitSent;
+
 	private @Nullable String firstWrite;
 
 	private @Nullable SQLException lastError;
@@ -71,6 +73,14 @@ final class StatementLog {
 			start--;
 		}
 		return text.substring(start, end);
+	}
+
+	void commits() {
+		this.commitSent = true;
+	}
+
+	boolean isCommitSent() {
+		return this.commitSent;
 	}
 
 	void failed(SQLException error) {

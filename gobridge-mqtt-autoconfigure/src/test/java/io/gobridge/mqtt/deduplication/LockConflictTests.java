@@ -5,7 +5,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -16,7 +15,6 @@ import javax.sql.DataSource;
 import com.zaxxer.hikari.HikariDataSource;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
-import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.store.DatabaseKind;
@@ -30,7 +28,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.test.system.CapturedOutput;
@@ -159,36 +156,16 @@ class LockConflictTests {
 		assertThat(output).contains("one transaction per message for 60 s", "a shared transaction met a deadlock");
 	}
 
-	/**
-	 * Unlike PostgreSQL, MariaDB does not report the caught error again at the commit.
-	 * The topic must still not count as broken, which would deny its next message the
-	 * retry.
-	 */
 	@ParameterizedTest
-	@CsvSource({ "false, payload.id", "true, payload.id" })
-	void aConflictThatTheHandlerCatchesOnMariaDbBreaksNoKey(boolean jpa, String key) {
-		start(DatabaseKind.MARIADB, jpa, "routes.readings.deduplicate-by=" + key, "routes.readings.transaction-size=1",
-				"route.retry.initial-interval=200ms");
-		assumeTrue(isMariaDb());
-		this.application.script = (id, acknowledgment) -> {
-			if (id != 2) {
-				catchConflict(jpa);
-			}
-		};
-		this.application.deliver(List.of("a {\"id\":1}", "b {\"id\":2}", "a {\"id\":3}"));
-		assertThat(this.application.awaitDeadLetters(2)).extracting(DeadLetterMetadata::attempts).containsExactly(2, 2);
-		await().untilAsserted(() -> assertThat(this.application.rows()).containsExactly(2));
-	}
-
-	@ParameterizedTest
-	@EnumSource(names = { "POSTGRESQL", "MARIADB" })
-	void aConflictThatTheHandlerKeepsCatchingMakesNoDeadLetter(DatabaseKind kind) {
-		start(kind, false);
+	@CsvSource({ "POSTGRESQL, false, ''", "POSTGRESQL, false, payload.id", "MARIADB, false, ''",
+			"MARIADB, false, payload.id", "MARIADB, true, payload.id" })
+	void aConflictThatTheHandlerKeepsCatchingMakesNoDeadLetter(DatabaseKind kind, boolean jpa, String key) {
+		start(kind, jpa, "routes.readings.deduplicate-by=" + key);
 		// MySQL locks the row that is read, so the handler would wait for itself.
 		assumeTrue(kind == DatabaseKind.POSTGRESQL || isMariaDb());
 		this.application.script = (id, acknowledgment) -> {
 			if (this.application.transactions().size() <= 4) {
-				catchConflict(false);
+				catchConflict(jpa);
 			}
 		};
 		this.application.deliver(1);

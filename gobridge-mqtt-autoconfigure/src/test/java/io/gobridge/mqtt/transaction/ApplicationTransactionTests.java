@@ -380,7 +380,7 @@ class ApplicationTransactionTests {
 		TransactionalRoutes.batch = (numbers) -> numbers.forEach((number) -> catchThrowable(() -> insert(number)));
 		send("declared", 10);
 		assertThat(rows()).containsExactly(0, 1, 2, 3, 4, 5, 6, 8, 9);
-		assertThat(deadLetters().count()).isZero();
+		assertThat(deadLetters().count()).as("the message whose row is lost").isOne();
 	}
 
 	@Test

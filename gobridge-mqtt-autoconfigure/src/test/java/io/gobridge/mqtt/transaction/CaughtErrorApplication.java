@@ -20,6 +20,7 @@ import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.harness.RunningApplication;
 import io.gobridge.mqtt.harness.TestApplication;
+import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
@@ -98,6 +99,10 @@ final class CaughtErrorApplication implements AutoCloseable {
 
 	EntityManager entities() {
 		return SharedEntityManagerCreator.createSharedEntityManager(this.running.bean(EntityManagerFactory.class));
+	}
+
+	MqttTemplate mqtt() {
+		return this.running.bean(MqttTemplate.class);
 	}
 
 	TransactionTemplate transaction() {

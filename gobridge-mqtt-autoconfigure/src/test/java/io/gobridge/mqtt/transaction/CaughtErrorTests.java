@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 import org.postgresql.ds.PGSimpleDataSource;
 
+import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.dao.PessimisticLockingFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -86,7 +87,7 @@ class CaughtErrorTests {
 
 	private void start(UnaryOperator<DataSource> proxy, String preset, boolean jpa) {
 		this.application = new CaughtErrorApplication(BROKER, this.database, proxy, jpa, "preset=" + preset,
-				"store.path=" + this.folder);
+				"publish.outbox.store=jdbc", "store.path=" + this.folder);
 		this.jdbc = this.application.jdbc;
 	}
 
@@ -204,7 +205,7 @@ class CaughtErrorTests {
 
 	@Test
 	void everyOtherWriteBesideADuplicateKeyMakesADeadLetter() {
-		start(DatabaseKind.POSTGRESQL, "resilient", true);
+		start(DatabaseKind.POSTGRESQL, "replicated", true);
 		this.jdbc.execute(
 				"create function store() returns int language sql as 'insert into reading values (1) returning id'");
 		Runnable duplicate = () -> catchDuplicate(this.jdbc::update);
@@ -213,6 +214,7 @@ class CaughtErrorTests {
 				List.of(() -> this.application.entities().persist(new Reading(1)), duplicate),
 				List.of(() -> this.jdbc.queryForObject("select store()", Integer.class), duplicate),
 				List.of(this::copy, duplicate),
+				List.of(() -> this.application.mqtt().publishDurably("stored", "1"), duplicate),
 				List.of(() -> catchException(() -> this.jdbc.update("insert into device values (null)"))));
 		for (String route : List.of("single", this.application.route((builder) -> builder.deduplicateBy("payload")))) {
 			assertThat(this.application.deliver(route, handlers.size(),
@@ -241,6 +243,21 @@ class CaughtErrorTests {
 		start(DatabaseKind.POSTGRESQL, "resilient", false);
 		assertThat(this.application.deliver(this.application.route((route) -> route), 5, (number) -> {
 			this.application.inService(() -> catchException(() -> count("missing")));
+			insert(number);
+		})).isEqualTo(ALL);
+		assertThat(this.application.deadLetters()).isZero();
+	}
+
+	@Test
+	void aCaughtFailureOfJpasLastFlushTakesItsPublishBack() {
+		start(DatabaseKind.POSTGRESQL, "replicated", true);
+		this.jdbc.execute("alter table reading add check (id > 0)");
+		assertThat(this.application.deliver(this.application.route((route) -> route), 5, (number) -> {
+			assertThatExceptionOfType(DataIntegrityViolationException.class)
+				.isThrownBy(() -> this.application.inService(() -> {
+					this.application.entities().persist(new Reading(-number));
+					this.application.mqtt().publishDurably("stored", "1");
+				}));
 			insert(number);
 		})).isEqualTo(ALL);
 		assertThat(this.application.deadLetters()).isZero();
