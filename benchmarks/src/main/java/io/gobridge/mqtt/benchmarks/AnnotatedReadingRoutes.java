@@ -34,13 +34,20 @@ class AnnotatedReadingRoutes {
 		this.readings.store(site, reading);
 	}
 
-	/** The same routes, with a transaction for each row. */
+	/** The same routes, with a declared transaction for each call. */
 	@Profile("transactional")
 	@Transactional
 	static class InTransactions extends AnnotatedReadingRoutes {
 
 		InTransactions(Readings readings) {
 			super(readings);
+		}
+
+		@Override
+		@MqttRoute(id = "batch", topic = "bulk/{site}/temperature", batchSize = "" + Ingest.BATCH_SIZE,
+				batchTimeout = Ingest.BATCH_TIMEOUT_MILLIS + "ms")
+		void batch(@TopicVariable List<String> site, List<Readings.Reading> readings) {
+			super.batch(site, readings);
 		}
 
 		@Override

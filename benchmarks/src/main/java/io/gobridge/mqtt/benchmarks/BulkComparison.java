@@ -20,7 +20,8 @@ final class BulkComparison {
 		for (Setup setup : List.of(Setup.PRESET_KEEPING, Setup.REPLICATED_KEEPING)) {
 			// Every refused row is to become a dead letter at once.
 			Setup failing = setup.withEndpoints()
-				.with("gobridge.mqtt.route.on-outage=fail", "gobridge.mqtt.route.retry.max-retries=0");
+				.with("gobridge.mqtt.route.on-outage=fail", "gobridge.mqtt.route.retry.max-retries=0",
+						"spring.profiles.include=transactional");
 			new RateRounds(this.testbed).deploy(List.of(failing), (all) -> {
 				for (Ingest ingest : Ingest.values()) {
 					compare(all.getFirst(), ingest, large);

@@ -20,7 +20,6 @@ import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.route.TransactedMessage;
 import io.gobridge.mqtt.route.TransactionalHandler;
 import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
-import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.router.lane.Lane;
 import io.gobridge.mqtt.router.lane.Worker;
 import io.gobridge.mqtt.runtime.AbandonableCall;
@@ -149,12 +148,9 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 
 	/**
 	 * Converts the messages. The conversion stops at an unreadable message, which would
-	 * otherwise roll back the whole transaction. It also stops once the decompressed
-	 * payloads reach the route's size limit.
+	 * otherwise roll back the whole transaction.
 	 */
 	private void read() {
-		RouteContent content = this.runner.route().registration().content();
-		long inflated = 0;
 		for (RoutedDelivery delivery : this.deliveries) {
 			try {
 				TransactedMessage message = this.handler.read(CallDelivery.of(delivery.delivery()), Postponed.INSTANCE);
@@ -162,10 +158,6 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 					return;
 				}
 				this.messages.add(message);
-				inflated += content.inflatedSize(delivery.delivery());
-				if (inflated >= content.maxInflatedTotal()) {
-					return;
-				}
 			}
 			catch (Throwable ex) {
 				delivery.singleOut();
