@@ -65,6 +65,8 @@
 		<test.excluded>slow &amp; !smoke</test.excluded>
 		<!-- Which brokers of a @BrokerMatrix run: the usual ones, the further ones, or both. -->
 		<test.brokers>usual</test.brokers>
+		<!-- The same for the releases whose stored data is opened. -->
+		<test.releases>usual</test.releases>
 		<!-- Prints the totals and the failures, and no line for each class. -->
 		<test.quiet>true</test.quiet>
 		<!-- What tests log goes to target/surefire-reports. -->
@@ -264,6 +266,7 @@
 						<excludedGroups>${test.excluded}</excludedGroups>
 						<systemPropertyVariables>
 							<test.brokers>${test.brokers}</test.brokers>
+							<test.releases>${test.releases}</test.releases>
 						</systemPropertyVariables>
 						<statelessTestsetInfoReporter>
 							<disable>${test.quiet}</disable>
@@ -542,6 +545,7 @@
 			<properties>
 				<test.excluded/>
 				<test.brokers>both</test.brokers>
+				<test.releases>both</test.releases>
 				<test.verification/>
 				<test.quiet>false</test.quiet>
 			</properties>

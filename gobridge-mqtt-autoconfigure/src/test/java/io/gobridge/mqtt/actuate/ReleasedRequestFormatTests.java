@@ -5,11 +5,13 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
+import io.gobridge.mqtt.store.Releases;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.boot.actuate.endpoint.OperationType;
@@ -22,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * that their format stays readable.
  */
 @ParameterizedClass
-@ValueSource(strings = { "2658347e", "5448114b", "1113f8de", "36cca5e2", "cf3a79a6" })
+@MethodSource("releases")
 class ReleasedRequestFormatTests {
 
 	private static final LeaderRequest.Caller OPERATOR = new LeaderRequest.Caller("operator", List.of("OPERATOR"),
@@ -54,6 +56,10 @@ class ReleasedRequestFormatTests {
 			assertThat(new String(lines.readAllBytes(), StandardCharsets.UTF_8)).startsWith("{\"id\":\"1\",")
 				.contains("\"payload\":\"21,5 °C\"");
 		}
+	}
+
+	static Stream<String> releases() {
+		return Releases.since("2658347e");
 	}
 
 	private LeaderRequest request(String step) throws IOException {

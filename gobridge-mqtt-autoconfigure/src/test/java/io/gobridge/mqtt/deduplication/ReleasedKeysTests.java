@@ -7,10 +7,12 @@ import javax.sql.DataSource;
 
 import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
 import io.gobridge.mqtt.store.DatabaseKind;
+import io.gobridge.mqtt.store.Releases;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
@@ -33,11 +35,7 @@ class ReleasedKeysTests {
 	@Tag("slow")
 	@Tag("promise")
 	@ParameterizedTest
-	@CsvSource({ "c798cb40, H2", "c798cb40, POSTGRESQL", "c798cb40, MARIADB", "c43941ba, H2", "c43941ba, POSTGRESQL",
-			"c43941ba, MARIADB", "2658347e, H2", "2658347e, POSTGRESQL", "2658347e, MARIADB", "5448114b, H2",
-			"5448114b, POSTGRESQL", "5448114b, MARIADB", "1113f8de, H2", "1113f8de, POSTGRESQL", "1113f8de, MARIADB",
-			"36cca5e2, H2", "36cca5e2, POSTGRESQL", "36cca5e2, MARIADB", "cf3a79a6, H2", "cf3a79a6, POSTGRESQL",
-			"cf3a79a6, MARIADB" })
+	@MethodSource("withThreeForms")
 	void keysOfAllThreeFormsMatch(String release, DatabaseKind kind) {
 		DataSource database = restore(release, kind);
 
@@ -62,9 +60,7 @@ class ReleasedKeysTests {
 	@Tag("slow")
 	@Tag("promise")
 	@ParameterizedTest
-	@CsvSource({ "c43941ba, H2", "c43941ba, MARIADB", "2658347e, H2", "2658347e, MARIADB", "5448114b, H2",
-			"5448114b, MARIADB", "1113f8de, H2", "1113f8de, MARIADB", "36cca5e2, H2", "36cca5e2, MARIADB",
-			"cf3a79a6, H2", "cf3a79a6, MARIADB" })
+	@MethodSource("withPendingClaims")
 	void aPendingClaimDoesNotCount(String release, DatabaseKind kind) {
 		DataSource database = restore(release, kind);
 		int keys = KeyedRoutes.keys(database);
@@ -77,6 +73,14 @@ class ReleasedKeysTests {
 			assertThat(routes.handle("archive", "{\"id\":\"failed\"}")).containsExactly(Verdict.DUPLICATE);
 		});
 		assertThat(KeyedRoutes.keys(database)).as("the pending key had a row").isEqualTo(keys);
+	}
+
+	static Stream<Arguments> withPendingClaims() {
+		return Releases.since("c43941ba", new DatabaseKind[] { DatabaseKind.H2, DatabaseKind.MARIADB });
+	}
+
+	static Stream<Arguments> withThreeForms() {
+		return Releases.since("c798cb40", DatabaseKind.values());
 	}
 
 	private static DataSource restore(String release, DatabaseKind kind) {

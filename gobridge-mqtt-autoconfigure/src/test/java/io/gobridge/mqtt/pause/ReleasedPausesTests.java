@@ -14,6 +14,7 @@ import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.RecordFiles;
 import io.gobridge.mqtt.store.ReleasedData;
+import io.gobridge.mqtt.store.Releases;
 import io.gobridge.mqtt.store.StoreException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,7 +55,8 @@ class ReleasedPausesTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "pause-1", "c43941ba", "2658347e", "5448114b", "1113f8de", "36cca5e2", "cf3a79a6" })
+	@ValueSource(strings = "pause-1")
+	@MethodSource("releases")
 	void pausesAreReadFromTheDirectoryOfARelease(String name) throws IOException {
 		Path fixture = new ClassPathResource("released-data/" + name).getFile().toPath();
 		assertThat(directory(fixture).read().join()).containsExactlyInAnyOrderElementsOf(PAUSES);
@@ -100,6 +102,10 @@ class ReleasedPausesTests {
 			assertThatException().isThrownBy(() -> directory(store).read().join())
 				.withMessageContaining("damaged file " + file.getFileName());
 		}
+	}
+
+	static Stream<String> releases() {
+		return Releases.since("c43941ba");
 	}
 
 	private static PauseStore directory(Path store) {

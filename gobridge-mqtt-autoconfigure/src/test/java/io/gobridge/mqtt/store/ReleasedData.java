@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.List;
 import java.util.stream.Stream;
 
 import javax.sql.DataSource;
@@ -72,32 +71,21 @@ public final class ReleasedData implements AutoCloseable {
 	}
 
 	public static Stream<ReleasedData> all() {
-		return Stream.concat(
-				Stream.concat(Stream.of(new ReleasedData("f8974e9", null, false)), databases("f8974e9", true)),
-				second());
+		return Releases.since("f8974e9").flatMap(ReleasedData::stores);
 	}
 
 	/** Returns the data of the second and all later releases, in every kind of store. */
 	public static Stream<ReleasedData> second() {
-		return Stream.concat(
-				Stream
-					.of("0fc4182", "21927824", "c798cb40", "c43941ba", "2658347e", "5448114b", "1113f8de", "36cca5e2",
-							"cf3a79a6")
-					.map((release) -> new ReleasedData(release, null, false)),
-				secondInDatabases());
+		return Releases.since("0fc4182").flatMap(ReleasedData::stores);
 	}
 
 	public static Stream<ReleasedData> secondInDatabases() {
-		return Stream
-			.of("0fc4182", "21927824", "c798cb40", "c43941ba", "2658347e", "5448114b", "1113f8de", "36cca5e2",
-					"cf3a79a6")
-			.flatMap((release) -> databases(release, true));
+		return Releases.since("0fc4182").flatMap((release) -> databases(release, true));
 	}
 
 	/** Returns the data of the third and all later releases, in every kind of store. */
 	public static Stream<ReleasedData> third() {
-		return Stream.of("21927824", "c798cb40", "c43941ba", "2658347e", "5448114b", "1113f8de", "36cca5e2", "cf3a79a6")
-			.flatMap(ReleasedData::stores);
+		return Releases.since("21927824").flatMap(ReleasedData::stores);
 	}
 
 	public static Stream<ReleasedData> fourth() {
@@ -106,20 +94,18 @@ public final class ReleasedData implements AutoCloseable {
 
 	/** Returns the data of the fifth and all later releases, in every kind of store. */
 	public static Stream<ReleasedData> fifth() {
-		return Stream.of("c43941ba", "2658347e", "5448114b", "1113f8de", "36cca5e2", "cf3a79a6")
-			.flatMap(ReleasedData::stores);
+		return Releases.since("c43941ba").flatMap(ReleasedData::stores);
 	}
 
 	/**
 	 * Returns the data of the sixth and all later releases, in every kind of database.
 	 */
 	public static Stream<ReleasedData> sixthInDatabases() {
-		return Stream.of("2658347e", "5448114b", "1113f8de", "36cca5e2", "cf3a79a6")
-			.flatMap((release) -> databases(release, true));
+		return Releases.since("2658347e").flatMap((release) -> databases(release, true));
 	}
 
 	public static Stream<ReleasedData> seventhInDatabases() {
-		return Stream.of("5448114b", "1113f8de", "36cca5e2", "cf3a79a6").flatMap((release) -> databases(release, true));
+		return Releases.since("5448114b").flatMap((release) -> databases(release, true));
 	}
 
 	private static Stream<ReleasedData> stores(String release) {
@@ -143,7 +129,7 @@ public final class ReleasedData implements AutoCloseable {
 	}
 
 	public boolean isFromFifthRelease() {
-		return List.of("c43941ba", "2658347e", "5448114b", "1113f8de", "36cca5e2", "cf3a79a6").contains(this.release);
+		return Releases.isAtLeast(this.release, "c43941ba");
 	}
 
 	public boolean isEmbedded() {

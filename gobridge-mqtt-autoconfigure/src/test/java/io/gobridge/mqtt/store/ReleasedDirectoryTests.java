@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.harness.TestApplication;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import org.springframework.util.FileSystemUtils;
 
@@ -28,7 +29,7 @@ import static org.awaitility.Awaitility.await;
  * running with {@code preset=resilient}.
  */
 @ParameterizedClass
-@ValueSource(strings = { "c798cb40", "c43941ba", "2658347e", "5448114b", "1113f8de", "36cca5e2", "cf3a79a6" })
+@MethodSource("releases")
 class ReleasedDirectoryTests {
 
 	private final Meters meters = new Meters();
@@ -60,6 +61,10 @@ class ReleasedDirectoryTests {
 	void markInTheStoreRevealsALostInbox() throws IOException {
 		FileSystemUtils.deleteRecursively(this.store.resolve("inbox"));
 		run(() -> assertThat(this.store.resolve("inbox/default/directory.damaged")).exists());
+	}
+
+	static Stream<String> releases() {
+		return Releases.since("c798cb40");
 	}
 
 	private void run(Runnable expectation) {

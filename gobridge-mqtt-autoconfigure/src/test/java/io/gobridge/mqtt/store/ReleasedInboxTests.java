@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.deadletter.DeadLetter;
@@ -20,7 +21,7 @@ import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.route.MqttRoute;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import org.springframework.context.ApplicationContext;
 import org.springframework.util.FileSystemUtils;
@@ -37,8 +38,7 @@ import static org.awaitility.Awaitility.await;
 class ReleasedInboxTests {
 
 	@ParameterizedTest
-	@ValueSource(strings = { "21927824", "c798cb40", "c43941ba", "2658347e", "5448114b", "1113f8de", "36cca5e2",
-			"cf3a79a6" })
+	@MethodSource("releases")
 	void everyKindOfRecordKeepsItsMeaning(String release, @TempDir Path store) throws IOException {
 		FileSystemUtils.copyRecursively(Path.of("src/test/resources/released-data", release, "inbox"),
 				store.resolve("inbox"));
@@ -54,6 +54,10 @@ class ReleasedInboxTests {
 				});
 		}
 		assertThat(store.resolve("inbox/default")).as("nothing is left").isDirectoryNotContaining("glob:**.inbox*");
+	}
+
+	static Stream<String> releases() {
+		return Releases.since("21927824");
 	}
 
 	private static void assertHandled(Routes routes) {

@@ -6,6 +6,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
@@ -24,12 +25,13 @@ import io.gobridge.mqtt.route.RouteState;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.DatabaseKind;
+import io.gobridge.mqtt.store.Releases;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
@@ -59,7 +61,7 @@ class ReleasedProvidedSessionTests {
 	private final SiteApplication application = new SiteApplication(this.broker);
 
 	@ParameterizedTest
-	@ValueSource(strings = { "1113f8de", "36cca5e2", "cf3a79a6" })
+	@MethodSource("releases")
 	void aProvidedSessionContinuesFromItsDirectory(String release, @TempDir Path store) throws IOException {
 		FileSystemUtils.copyRecursively(Path.of("src/test/resources/released-data", release, "provided"), store);
 		this.application.resilient(store)
@@ -67,8 +69,7 @@ class ReleasedProvidedSessionTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "1113f8de, H2", "1113f8de, POSTGRESQL", "1113f8de, MARIADB", "36cca5e2, H2", "36cca5e2, POSTGRESQL",
-			"36cca5e2, MARIADB", "cf3a79a6, H2", "cf3a79a6, POSTGRESQL", "cf3a79a6, MARIADB" })
+	@MethodSource("databases")
 	void aProvidedSessionContinuesFromItsDatabase(String release, DatabaseKind kind) {
 		// The message "copy" reuses a stored key with another payload, so it becomes a
 		// second dead letter.
@@ -78,11 +79,7 @@ class ReleasedProvidedSessionTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "1113f8de, H2, 1798844037726, 1798844037436", "1113f8de, POSTGRESQL, 1798844048381, 1798844047160",
-			"1113f8de, MARIADB, 1798844060020, 1798844059692", "36cca5e2, H2, 1798988545657, 1798988545435",
-			"36cca5e2, POSTGRESQL, 1798988551976, 1798988551710", "36cca5e2, MARIADB, 1798988558136, 1798988557910",
-			"cf3a79a6, H2, 1799154344071, 1799154343852", "cf3a79a6, POSTGRESQL, 1799154351242, 1799154350944",
-			"cf3a79a6, MARIADB, 1799154357738, 1799154357469" })
+	@MethodSource("arrivals")
 	void theOldestArrivalOfAProvidedSessionIsRead(String release, DatabaseKind kind, long readAt, long oldest)
 			throws SQLException {
 		assertThat(new ArrivalTable(restore(release, kind)).read()).singleElement().satisfies((entry) -> {
@@ -90,6 +87,24 @@ class ReleasedProvidedSessionTests {
 			assertThat(entry.arrival()).isEqualTo(new ArrivalTable.Arrival(entry.lease().number(),
 					Instant.ofEpochMilli(readAt), Instant.ofEpochMilli(oldest)));
 		});
+	}
+
+	static Stream<Arguments> arrivals() {
+		return Releases.rows("1113f8de, H2, 1798844037726, 1798844037436",
+				"1113f8de, POSTGRESQL, 1798844048381, 1798844047160", "1113f8de, MARIADB, 1798844060020, 1798844059692",
+				"36cca5e2, H2, 1798988545657, 1798988545435", "36cca5e2, POSTGRESQL, 1798988551976, 1798988551710",
+				"36cca5e2, MARIADB, 1798988558136, 1798988557910", "cf3a79a6, H2, 1799154344071, 1799154343852",
+				"cf3a79a6, POSTGRESQL, 1799154351242, 1799154350944", "cf3a79a6, MARIADB, 1799154357738, 1799154357469",
+				"1f792a52, H2, 1799532471186, 1799532470818", "1f792a52, POSTGRESQL, 1799532486366, 1799532485736",
+				"1f792a52, MARIADB, 1799532500530, 1799532499841");
+	}
+
+	static Stream<Arguments> databases() {
+		return Releases.since("1113f8de", DatabaseKind.values());
+	}
+
+	static Stream<String> releases() {
+		return Releases.since("1113f8de");
 	}
 
 	private static DataSource restore(String release, DatabaseKind kind) {

@@ -22,6 +22,7 @@ import io.gobridge.mqtt.route.MqttRouteSnapshot;
 import io.gobridge.mqtt.route.RouteState;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.store.DatabaseKind;
+import io.gobridge.mqtt.store.Releases;
 import io.gobridge.mqtt.store.TestDatabase;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,8 +45,7 @@ import static org.awaitility.Awaitility.await;
 @Tag("promise")
 class ReleasedReplicaTests {
 
-	private static final List<String> RELEASES = List.of("c43941ba", "2658347e", "5448114b", "1113f8de", "36cca5e2",
-			"cf3a79a6");
+	private static final List<String> RELEASES = Releases.since("c43941ba").toList();
 
 	/** The releases run side by side, since each takeover waits for a lease to expire. */
 	@ParameterizedTest

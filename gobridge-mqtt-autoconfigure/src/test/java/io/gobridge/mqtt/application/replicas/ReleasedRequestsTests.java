@@ -12,6 +12,7 @@ import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.DatabaseKind;
+import io.gobridge.mqtt.store.Releases;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -36,7 +37,7 @@ import static org.awaitility.Awaitility.await;
 @Tag("promise")
 class ReleasedRequestsTests extends ResourceFixture {
 
-	private static final String RELEASE = "cf3a79a6";
+	private static final String RELEASE = Releases.LAST;
 
 	private final DataSource database = DatabaseKind.H2.createAsOf(RELEASE);
 

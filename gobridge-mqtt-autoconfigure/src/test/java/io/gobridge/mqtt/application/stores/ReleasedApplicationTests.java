@@ -35,6 +35,7 @@ import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.ReleasedData;
+import io.gobridge.mqtt.store.Releases;
 import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.store.TestDatabase;
 import org.awaitility.Awaitility;
@@ -68,9 +69,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 @ExtendWith(OutputCaptureExtension.class)
 class ReleasedApplicationTests {
 
+	/** Each later release has 23. */
 	private static final Map<String, Long> DEAD_LETTERS = Map.of("f8974e9", 7L, "0fc4182", 13L, "21927824", 16L,
-			"c798cb40", 21L, "c43941ba", 23L, "2658347e", 23L, "5448114b", 23L, "1113f8de", 23L, "36cca5e2", 23L,
-			"cf3a79a6", 23L);
+			"c798cb40", 21L);
 
 	@TempDir
 	Path directory;
@@ -92,7 +93,7 @@ class ReleasedApplicationTests {
 					eventually(() -> assertThat(routes.published).as("the outbox").contains("out/ä/😀"));
 				}
 				MqttDeadLetters deadLetters = context.getBean(MqttDeadLetters.class);
-				assertThat(deadLetters.count()).isEqualTo(DEAD_LETTERS.get(release));
+				assertThat(deadLetters.count()).isEqualTo(DEAD_LETTERS.getOrDefault(release, 23L));
 				// The message is retained, so that it arrives even if the route has not
 				// subscribed yet.
 				context.getBean(MqttOperations.class)
@@ -190,9 +191,7 @@ class ReleasedApplicationTests {
 	}
 
 	static Stream<Arguments> stores() {
-		return DEAD_LETTERS.keySet()
-			.stream()
-			.sorted()
+		return Releases.since("f8974e9")
 			.flatMap((release) -> Stream.of(null, DatabaseKind.POSTGRESQL, DatabaseKind.MARIADB)
 				.map((kind) -> Arguments.of(release, kind)));
 	}

@@ -31,6 +31,7 @@ import io.gobridge.mqtt.autoconfigure.stores.MqttSchemaInitializer;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.JdbcSchemaHints;
 import io.gobridge.mqtt.store.MariaDb;
+import io.gobridge.mqtt.store.Releases;
 import io.gobridge.mqtt.store.TestDatabase;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.Tag;
@@ -195,7 +196,7 @@ class SchemaMigrationTests {
 			assertCurrent(kind, database);
 			assertThat(check(database)).isFalse();
 		});
-		for (String release : List.of("2658347e", "5448114b", "1113f8de", "36cca5e2", "cf3a79a6")) {
+		for (String release : Releases.since("2658347e").toList()) {
 			DataSource database = kind.createAsOf(release);
 			assertThat(check(database)).isFalse();
 			assertCurrent(kind, database);

@@ -183,7 +183,7 @@ class ReplicaErasureTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "owners-1", "36cca5e2/owners", "cf3a79a6/owners" })
+	@ValueSource(strings = { "owners-1", "36cca5e2/owners", "cf3a79a6/owners", "1f792a52/owners" })
 	void theLeaseOfAKilledErasureInFormat1IsTakenOnlyAfterAFreshAnswer(String directory) throws IOException {
 		cutOffSecond();
 		this.second.enter("gone", Map.of("url", this.first.broker.url()));

@@ -209,7 +209,8 @@ class RivalSessionsTests {
 
 	@ParameterizedTest
 	@CsvSource({ "resilient, owners-1", "replicated, owners-1", "resilient, 36cca5e2/owners",
-			"replicated, 36cca5e2/owners", "resilient, cf3a79a6/owners", "replicated, cf3a79a6/owners" })
+			"replicated, 36cca5e2/owners", "resilient, cf3a79a6/owners", "replicated, cf3a79a6/owners",
+			"resilient, 1f792a52/owners", "replicated, 1f792a52/owners" })
 	void ownersOfFormat1DecideBetweenRivalsAndAreErased(String preset, String directory) throws IOException {
 		Path fixture = Path.of("src/test/resources/released-data", directory);
 		this.sites = new Sites(preset, DatabaseKind.POSTGRESQL, this.store);

@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.replica.lease;
 
 import java.sql.SQLException;
+import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
@@ -11,10 +12,12 @@ import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.store.BrokerName;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.JdbcStore;
+import io.gobridge.mqtt.store.Releases;
 import io.gobridge.mqtt.store.StoreRule;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
@@ -30,14 +33,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 class ReleasedBrokersTests {
 
 	@ParameterizedTest
-	@CsvSource({ "2658347e, H2, 10222, f7782ca8", "2658347e, POSTGRESQL, 10224, be5f234f",
-			"2658347e, MARIADB, 10225, 0ec48714", "5448114b, H2, 10397, debab394",
-			"5448114b, POSTGRESQL, 10399, 46ae0522", "5448114b, MARIADB, 10400, 3cc415b1",
-			"1113f8de, H2, 10358, 88db00ec", "1113f8de, POSTGRESQL, 10360, 87fe6cc0",
-			"1113f8de, MARIADB, 10361, 9c9bdd53", "36cca5e2, H2, 10049, ba086073",
-			"36cca5e2, POSTGRESQL, 10051, 6c6bba01", "36cca5e2, MARIADB, 10052, ea6e2efa",
-			"cf3a79a6, H2, 10440, 89b1af77", "cf3a79a6, POSTGRESQL, 10442, 566ff2ad",
-			"cf3a79a6, MARIADB, 10443, 2b2d573d" })
+	@MethodSource("brokers")
 	void theBrokersThatAReleaseRecordedForALeaseAndAnOutboxAreRead(String release, DatabaseKind kind, int port,
 			String holder) throws SQLException {
 		DataSource database = kind.createAsOf(release);
@@ -57,6 +53,18 @@ class ReleasedBrokersTests {
 			.join()).isTrue();
 		assertThatThrownBy(outbox.hold()::join)
 			.hasMessageContaining("belongs to the broker " + address + " (cluster-id north)");
+	}
+
+	static Stream<Arguments> brokers() {
+		return Releases.rows("2658347e, H2, 10222, f7782ca8", "2658347e, POSTGRESQL, 10224, be5f234f",
+				"2658347e, MARIADB, 10225, 0ec48714", "5448114b, H2, 10397, debab394",
+				"5448114b, POSTGRESQL, 10399, 46ae0522", "5448114b, MARIADB, 10400, 3cc415b1",
+				"1113f8de, H2, 10358, 88db00ec", "1113f8de, POSTGRESQL, 10360, 87fe6cc0",
+				"1113f8de, MARIADB, 10361, 9c9bdd53", "36cca5e2, H2, 10049, ba086073",
+				"36cca5e2, POSTGRESQL, 10051, 6c6bba01", "36cca5e2, MARIADB, 10052, ea6e2efa",
+				"cf3a79a6, H2, 10440, 89b1af77", "cf3a79a6, POSTGRESQL, 10442, 566ff2ad",
+				"cf3a79a6, MARIADB, 10443, 2b2d573d", "1f792a52, H2, 10893, fa788591",
+				"1f792a52, POSTGRESQL, 10895, a181e7f5", "1f792a52, MARIADB, 10896, fef91c3b");
 	}
 
 }

@@ -2,14 +2,16 @@ package io.gobridge.mqtt.router.inbox;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.inbox.queue.BacklogOrder;
 import io.gobridge.mqtt.router.failure.HeldDeadLetters;
+import io.gobridge.mqtt.store.Releases;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import org.springframework.util.FileSystemUtils;
 
@@ -18,7 +20,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 /** Tests opening inboxes that earlier releases left behind when they were killed. */
 @ParameterizedClass
-@ValueSource(strings = { "c798cb40", "c43941ba", "2658347e", "5448114b", "1113f8de", "36cca5e2", "cf3a79a6" })
+@MethodSource("releases")
 class ReleasedBacklogTests extends BacklogFixture {
 
 	@Parameter
@@ -44,6 +46,10 @@ class ReleasedBacklogTests extends BacklogFixture {
 		assertThat(control().orders()).extracting(BacklogOrder::action)
 			.containsExactly(BacklogOrder.Action.DISCARD, BacklogOrder.Action.DISCARD, BacklogOrder.Action.MOVE);
 		control().orders().forEach((order) -> assertCompleted(order, 1));
+	}
+
+	static Stream<String> releases() {
+		return Releases.since("c798cb40");
 	}
 
 	private void restore(String fixture) throws IOException {

@@ -1,0 +1,1 @@
+INSERT INTO GOBRIDGE_SESSION_LEASE (inbox_id, client_id, application_name, lease_number, beat, holder, imported, has_inbox) VALUES (1954840492210861439, 'gobridge:session-1:fleet/gone:{0}', 'fleet', 2, 12884901888, 'gobridge:erasure-1:aa25f67b-c082-40f7-a3e1-ac6b9b5ffd4f', null, true);

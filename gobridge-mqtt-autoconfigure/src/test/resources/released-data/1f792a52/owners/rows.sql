@@ -1,0 +1,4 @@
+INSERT INTO GOBRIDGE_LEDGER_OWNER (session_key, application_name, client_id) VALUES ('65df20f49217ebbd191ca72250e09b9e22970ca4dcbb1544239432ba2be8a0d8', '$gobridge/session/1', 'gobridge:session-1:fleet/m');
+INSERT INTO GOBRIDGE_LEDGER_OWNER (session_key, application_name, client_id) VALUES ('cee2dfd5e07c1e8531108d96e20f8130704c47aa4471d5d5b789249e208b8261', '$gobridge/accepted/1', 'm meter+7 main tcp%3A%2F%2F127.0.0.1%3A10733');
+INSERT INTO GOBRIDGE_LEDGER_OWNER (session_key, application_name, client_id) VALUES ('e37a98498338b5cc1a35da9a15d8124e192263da73672f16637a5a2b4fc15b09', '$gobridge/session/1', 'gobridge:session-1:fleet/m');
+INSERT INTO GOBRIDGE_LEDGER_OWNER (session_key, application_name, client_id) VALUES ('f390221ead75edbfdda9d609c1769b7f14610b7301ceeaa1815e1bd8c164d503', '$gobridge/session/1', 'gobridge:session-1:fleet/m');
