@@ -22,6 +22,7 @@ import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.harness.RunningApplication;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
+import io.gobridge.mqtt.route.MqttRouteRegistry;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AutoClose;
@@ -39,7 +40,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("slow")
 @Timeout(600)
 @EnabledIfMosquitto
-@EnabledIfSystemProperty(named = "test.release", matches = "cf3a79a6")
+@EnabledIfSystemProperty(named = "test.release", matches = "1f792a52")
 class DefaultPresetUpgradeTests {
 
 	@AutoClose
@@ -60,16 +61,18 @@ class DefaultPresetUpgradeTests {
 	private Path store;
 
 	@Test
-	void itsLedgerDeadLettersOutboxAndTheBrokersQueueCarryOver() {
+	void itsBacklogLedgerDeadLettersOutboxAndTheBrokersQueueCarryOver() {
 		this.device.subscribe("confirmed", 1);
 		this.device.subscribe("reports", 1);
 		ScheduledFuture<?> traffic;
 		try (ChildProcess release = application(Readings.class, Legacy.class).fork(EngineVersion.RELEASE.jvm())) {
-			release.awaitAnswer("state", "ACTIVE").awaitAnswer("inbox", "false");
+			release.awaitAnswer("state", "ACTIVE");
 			traffic = this.timer.scheduleWithFixedDelay(this::sendReading, 0, 200, TimeUnit.MILLISECONDS);
 			this.device.publish("readings", 1, "unreadable");
 			release.awaitAnswer("dead letters", "1");
 			eventually().until(() -> received("confirmed").size() >= 10);
+			release.ask("pause");
+			eventually().until(() -> Integer.parseInt(release.ask("backlog")) >= 10);
 			this.link.refuse();
 			this.link.cutAll();
 			release.ask("report");
@@ -89,7 +92,6 @@ class DefaultPresetUpgradeTests {
 			eventually().untilAsserted(() -> assertThat(received("confirmed")).hasSize(total));
 			eventually().until(() -> received("reports").equals(Set.of("report")));
 			eventually().until(() -> this.broker.log().contains("Received UNSUBSCRIBE from upgraded"));
-			assertThat(upgraded.engine().settings().router().inbox().enabled()).isTrue();
 			assertThat(upgraded.bean(MqttDeadLetters.class).count()).isOne();
 			assertThat(upgraded.session().snapshot().sessionsLost()).isZero();
 		}
@@ -130,7 +132,8 @@ class DefaultPresetUpgradeTests {
 		@Override
 		public Object answer(RunningApplication application, String question) {
 			return switch (question) {
-				case "inbox" -> application.engine().settings().router().inbox().enabled();
+				case "pause" -> String.valueOf(application.bean(MqttRouteRegistry.class).pause("readings").join());
+				case "backlog" -> application.engine().router().backlog();
 				case "dead letters" -> application.bean(MqttDeadLetters.class).count();
 				default -> String.valueOf(application.template().publishDurably("reports", "report").stored().join());
 			};

@@ -64,10 +64,9 @@ class ExclusiveSessionTests extends ExclusiveFixture {
 	}
 
 	@Test
-	@Tag("promise")
 	@ExtendWith(OutputCaptureExtension.class)
-	void theExampleOfTheReleasedManualStillRuns(CapturedOutput output) {
-		TestApplication application = PressLine.asInTheReleasedManual(application(), this.database);
+	void anApplicationThatStillHasTheFormerLockRuns(CapturedOutput output) {
+		TestApplication application = PressLine.withTheFormerLock(application(), this.database);
 		try (RunningApplication first = application.start().awaitActive();
 				RunningApplication second = application.start().awaitState(SessionState.STANDBY)) {
 			PressLine leader = first.bean(PressLine.class);

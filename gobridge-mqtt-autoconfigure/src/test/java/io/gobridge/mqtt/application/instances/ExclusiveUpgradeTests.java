@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import io.gobridge.mqtt.actuate.MqttSessionParts;
 import io.gobridge.mqtt.application.replicas.EngineVersion;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.harness.ChildApplication;
@@ -16,6 +17,7 @@ import io.gobridge.mqtt.harness.RunningApplication;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.OnFailure;
+import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import io.gobridge.mqtt.topology.MqttTopology;
 import io.gobridge.mqtt.topology.MqttTopologyProvider;
@@ -28,23 +30,21 @@ import org.springframework.beans.factory.annotation.Value;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * Upgrades an exclusive session of the last release, which elected its leader by a lock.
- */
+/** Upgrades an exclusive session of the last release. */
 @Tag("slow")
 @Timeout(600)
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
-@EnabledIfSystemProperty(named = "test.release", matches = "cf3a79a6")
+@EnabledIfSystemProperty(named = "test.release", matches = "1f792a52")
 class ExclusiveUpgradeTests extends ExclusiveFixture {
 
 	@Test
 	void whatTheReleaseHasStoredCarriesOver() {
 		try (TcpTap tap = TcpTap.to(this.broker.port())) {
-			TestApplication application = PressLine.asInTheReleasedManual(application(Orders.class), this.database)
-				.mqtt("url=" + tap.url(), "route.retry.max-retries=0", "publish.outbox.store=jdbc",
-						"shutdown.drain-timeout=1s", "route.retry-later.initial-interval=1s",
-						"route.retry-later.multiplier=1", "route.retry-later.max-retries=1000");
+			TestApplication application = application(Orders.class).mqtt("url=" + tap.url(),
+					"route.retry.max-retries=0", "publish.outbox.store=jdbc", "shutdown.drain-timeout=1s",
+					"route.retry-later.initial-interval=1s", "route.retry-later.multiplier=1",
+					"route.retry-later.max-retries=1000");
 			this.device.subscribe("reports", 1);
 			storeWithTheRelease(application, tap);
 			this.device.publish("strokes/1", 1, "at the broker");
@@ -58,7 +58,7 @@ class ExclusiveUpgradeTests extends ExclusiveFixture {
 				assertThat(upgraded.bean(PressLine.class).handled).isEmpty();
 				upgraded.engine().parts().pauses().resume("strokes").join();
 				eventually().until(upgraded.bean(PressLine.class)::handled,
-						List.of("unacknowledged", "at the broker")::equals);
+						List.of("in the inbox", "at the broker")::equals);
 				assertThat(upgraded.session().snapshot().sessionsLost()).isZero();
 				assertThat(upgraded.problems()).isEmpty();
 			}
@@ -66,36 +66,50 @@ class ExclusiveUpgradeTests extends ExclusiveFixture {
 	}
 
 	@Test
-	void aProvidedSessionOfTheReleaseContinues() {
-		TestApplication application = PressLine.asInTheReleasedManual(application(Site.class), this.database);
-		try (ChildProcess release = application.fork(EngineVersion.RELEASE.jvm())) {
+	void aConfiguredAndAProvidedSessionPassThroughARollingUpdateAndItsRollback() {
+		TestApplication application = application(Site.class);
+		try (ChildProcess release = application.fork(EngineVersion.RELEASE.jvm()).awaitAnswer("state", "ACTIVE")) {
 			eventually().until(() -> {
 				this.device.publish("site", 1, "before");
 				return release.ask("handled").contains("before");
 			});
-			assertThat(rows("INT_LOCK")).isPositive();
-			release.terminate();
-			release.awaitExit();
-		}
-		this.device.publish("site", 1, "at the broker");
-
-		try (RunningApplication upgraded = application.start()) {
-			eventually().until(() -> upgraded.bean(Site.class).handled.contains("at the broker"));
-			upgraded.awaitActive();
+			try (RunningApplication upgraded = application.start().awaitState(SessionState.STANDBY)) {
+				release.terminate();
+				release.awaitExit();
+				this.device.publish("site", 1, "updated");
+				this.device.publish("strokes/1", 1, "updated");
+				eventually().until(() -> upgraded.bean(Site.class).handled.contains("updated"));
+				eventually().until(upgraded.bean(PressLine.class)::handled, List.of("updated")::equals);
+				rollBack(application, upgraded);
+			}
 		}
 	}
 
-	/** Leaves a ledger, a dead letter, a retry, a pause and a publish in the outbox. */
+	private void rollBack(TestApplication application, RunningApplication upgraded) {
+		try (ChildProcess release = application.fork(EngineVersion.RELEASE.jvm()).awaitAnswer("state", "STANDBY")) {
+			upgraded.context().close();
+			this.device.publish("site", 1, "rolled back");
+			this.device.publish("strokes/1", 1, "rolled back");
+			eventually().until(() -> release.ask("handled").contains("rolled back"));
+			release.awaitAnswer("strokes", "[rolled back]");
+		}
+	}
+
+	/**
+	 * Leaves a ledger, a dead letter, a retry, a pause, a backlog and a publish in the
+	 * outbox.
+	 */
 	private void storeWithTheRelease(TestApplication application, TcpTap tap) {
 		try (ChildProcess release = application.fork(EngineVersion.RELEASE.jvm()).awaitAnswer("state", "ACTIVE")) {
-			assertThat(rows("INT_LOCK")).isOne();
 			this.device.publish("strokes/1", 1, "bad");
 			this.device.publish("orders", 1, "retried");
 			eventually().until(() -> rows("GOBRIDGE_DEAD_LETTER") == 1 && rows("GOBRIDGE_RETRY") == 1);
-			// The PUBACKs precede the answer to this publish.
-			release.ask("publish");
 			release.ask("pause");
-			this.device.publish("strokes/1", 1, "unacknowledged");
+			this.device.publish("strokes/1", 1, "in the inbox");
+			eventually().until(() -> tap.packets(TcpTap.Direction.TO_BROKER)
+				.stream()
+				.filter((packet) -> packet.type() == PacketType.PUBACK)
+				.count() == 3);
 			tap.refuse();
 			tap.cutAll();
 			release.ask("report");
@@ -124,7 +138,7 @@ class ExclusiveUpgradeTests extends ExclusiveFixture {
 
 		@Override
 		public Object answer(RunningApplication application, String question) {
-			return this.handled;
+			return question.equals("strokes") ? application.bean(PressLine.class).handled() : this.handled;
 		}
 
 	}
@@ -148,7 +162,6 @@ class ExclusiveUpgradeTests extends ExclusiveFixture {
 		public Object answer(RunningApplication application, String question) {
 			MqttSessionParts parts = application.engine().parts();
 			switch (question) {
-				case "publish" -> application.template().publish("unheard", "1").join();
 				case "pause" -> parts.pauses().pausePersistently(parts.registry().find("strokes")).join();
 				default -> application.template().publishDurably("reports", "1").stored().join();
 			}

@@ -31,7 +31,7 @@ class PressLine {
 	 * Adds the example of exclusive sessions from the manual of cf3a79a6.
 	 * @param database an empty PostgreSQL database, which gets the table of the lock
 	 */
-	static TestApplication asInTheReleasedManual(TestApplication application, DataSource database) {
+	static TestApplication withTheFormerLock(TestApplication application, DataSource database) {
 		new ResourceDatabasePopulator(
 				new ClassPathResource("org/springframework/integration/jdbc/schema-postgresql.sql"))
 			.execute(database);
