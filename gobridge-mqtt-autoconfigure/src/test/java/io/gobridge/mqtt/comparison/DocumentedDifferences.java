@@ -26,13 +26,12 @@ final class DocumentedDifferences {
 	}
 
 	/**
-	 * shared-transactions.md, "Shared transactions" and "Failed batches": after a
-	 * failure, the messages are handled again, and their effects outside the transaction
-	 * repeat. dead-letters.md, "Bulk runs": a redrive has batches only if a failure
-	 * undoes them.
+	 * shared-transactions.md, "Shared transactions", "Failed batches" and "Redrives": after
+	 * a failure, the messages are handled again, and their effects outside the transaction
+	 * repeat. A redrive has batches only if every failure undoes them.
 	 */
 	static boolean repeatsTheOthers(RouteSettings route, boolean redrive) {
-		return route.hasTransaction() || !redrive;
+		return !redrive || route.beginsTransaction() || route.annotation() == Annotation.ROLLBACK_FOR_EXCEPTION;
 	}
 
 	/**

@@ -35,7 +35,7 @@ final class Reference implements AutoCloseable {
 			}
 
 			@Override
-			public void beforeRollback(TransactionExecution transaction) {
+			public void afterRollback(TransactionExecution transaction, Throwable failure) {
 				TRACE.get().rolledBack = true;
 			}
 
