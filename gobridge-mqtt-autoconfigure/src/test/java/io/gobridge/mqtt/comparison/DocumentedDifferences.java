@@ -26,9 +26,9 @@ final class DocumentedDifferences {
 	}
 
 	/**
-	 * shared-transactions.md, "Shared transactions", "Failed batches" and "Redrives": after
-	 * a failure, the messages are handled again, and their effects outside the transaction
-	 * repeat. A redrive has batches only if every failure undoes them.
+	 * shared-transactions.md, "Shared transactions", "Failed batches" and "Redrives":
+	 * after a failure, the messages are handled again, and their effects outside the
+	 * transaction repeat. A redrive has batches only if every failure undoes them.
 	 */
 	static boolean repeatsTheOthers(RouteSettings route, boolean redrive) {
 		return !redrive || route.beginsTransaction() || route.annotation() == Annotation.ROLLBACK_FOR_EXCEPTION;
@@ -79,11 +79,11 @@ final class DocumentedDifferences {
 	}
 
 	/**
-	 * publishing.md, "Durable publishes in handlers": a message fails if its durable
-	 * publish cannot be stored, although the handler has ignored the result.
+	 * databases.md, "Caught SQL errors": each row is a write. The starter cannot count
+	 * the rows of a {@code COPY}, so it is never the only write.
 	 */
-	static boolean failsForItsPublish(Outcome outcome) {
-		return outcome.publishRefused();
+	static int writesOf(Write.Form form) {
+		return (form == Write.Form.COPY) ? 2 : 1;
 	}
 
 	/**

@@ -11,16 +11,14 @@ import java.util.List;
  * @param undone the transactions that Spring reported as committed, although the database
  * had undone them
  * @param rolledBack whether Spring has rolled back a transaction or a savepoint
- * @param publishRefused whether a durable publish could not be stored
  * @param calls how often the handler was called, which is twice only by
  * {@link DocumentedDifferences#isCalledOutsideTransaction}
  */
-record Outcome(Exception thrown, List<String> effects, List<PlainTransaction> undone, boolean rolledBack,
-		boolean publishRefused, int calls) {
+record Outcome(Exception thrown, List<String> effects, List<PlainTransaction> undone, boolean rolledBack, int calls) {
 
 	/** Whether the message must become a dead letter. */
 	boolean fails() {
-		return this.thrown != null || silentlyLost() || DocumentedDifferences.failsForItsPublish(this);
+		return this.thrown != null || silentlyLost();
 	}
 
 	boolean silentlyLost() {
@@ -48,8 +46,7 @@ record Outcome(Exception thrown, List<String> effects, List<PlainTransaction> un
 	public String toString() {
 		return "plain Spring "
 				+ ((this.thrown != null) ? "threw " + this.thrown.getClass().getSimpleName() : "returned")
-				+ (silentlyLost() ? ", silently lost a transaction" : "")
-				+ (this.publishRefused ? ", could not store a publish" : "") + " and left " + this.effects;
+				+ (silentlyLost() ? ", silently lost a transaction" : "") + " and left " + this.effects;
 	}
 
 }

@@ -111,7 +111,8 @@ final class Reference implements AutoCloseable {
 				PlainTransaction.noteWrite(1, () -> insert(run, effect));
 			}
 			catch (DataAccessException ex) {
-				TRACE.get().publishRefused = true;
+				// Only an aborted transaction refuses the row, and the witness shows
+				// that.
 			}
 		}
 		else {
@@ -143,8 +144,6 @@ final class Reference implements AutoCloseable {
 
 		private boolean rolledBack;
 
-		private boolean publishRefused;
-
 		Trace(Run run) {
 			this.run = run;
 		}
@@ -165,7 +164,7 @@ final class Reference implements AutoCloseable {
 					undone.add(transaction);
 				}
 			}
-			return new Outcome(thrown, left, undone, this.rolledBack, this.publishRefused, calls);
+			return new Outcome(thrown, left, undone, this.rolledBack, calls);
 		}
 
 	}

@@ -73,15 +73,15 @@ final class RouteRun implements AutoCloseable {
 		assertThat(this.run.calls).as("calls of a paused route").isEmpty();
 		RouteApplication.await(this.application.routes.resume(this.id));
 		RouteRegistration counts = this.application.routes.find(this.id);
-		awaitAtLeast(messages.size(),
+		awaitAtLeast("settled messages", messages.size(),
 				() -> counts.snapshot().handled() + counts.snapshot().deadLettered() + counts.duplicates());
 		// A dead letter may be counted before it can be listed.
-		awaitAtLeast(counts.snapshot().deadLettered(), () -> (long) deadLetters().size());
+		awaitAtLeast("listed dead letters", counts.snapshot().deadLettered(), () -> (long) deadLetters().size());
 		return phase(messages);
 	}
 
-	private static void awaitAtLeast(long expected, Callable<Long> count) {
-		await().pollInSameThread()
+	private static void awaitAtLeast(String what, long expected, Callable<Long> count) {
+		await(what).pollInSameThread()
 			.pollDelay(Duration.ZERO)
 			.pollInterval(Duration.ofMillis(5))
 			.atMost(Duration.ofMinutes(1))

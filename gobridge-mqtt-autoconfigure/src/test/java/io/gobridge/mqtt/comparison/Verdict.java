@@ -62,7 +62,7 @@ final class Verdict {
 		List<String> left = this.effects.of(calls.getLast(), message);
 		// The route refuses the commit of an undone transaction, and so ends the call
 		// early.
-		boolean endsEarly = plain.silentlyLost() || plain.publishRefused();
+		boolean endsEarly = plain.silentlyLost();
 		return (endsEarly ? isWithin(left, plain.effects()) : left.equals(plain.effects())) ? null
 				: "has other effects";
 	}

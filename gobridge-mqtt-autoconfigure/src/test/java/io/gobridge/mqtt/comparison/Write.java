@@ -16,7 +16,7 @@ record Write(String name, Form form, Fault fault) implements Step {
 	@Override
 	public void run(Call call, int message) {
 		Entry row = this.fault.applyTo(call.row(message, this.name), call, message);
-		this.fault.attempt(1, () -> insert(call.run.beans, row));
+		this.fault.attempt(DocumentedDifferences.writesOf(this.form), () -> insert(call.run.beans, row));
 	}
 
 	private void insert(Beans beans, Entry row) {
