@@ -26,6 +26,8 @@ import io.gobridge.mqtt.session.ProtocolVersion;
 import io.gobridge.mqtt.session.Reconciler.Outcome;
 import io.gobridge.mqtt.session.lifecycle.SessionHandle;
 import io.gobridge.mqtt.store.StoreException;
+import io.gobridge.mqtt.transaction.DatabaseFailures;
+import io.gobridge.mqtt.transaction.SqlError;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -221,6 +223,10 @@ public final class DurableOutbox implements OutboundFlow, DurablePublishing, Out
 		if (failure instanceof OutboxRolledBackException rolledBack) {
 			return MqttPublishException.of(Kind.ROLLED_BACK, topic, "is not sent: " + rolledBack.getMessage(),
 					rolledBack.isUnknown(), null);
+		}
+		if (DatabaseFailures.has(failure, SqlError.TRANSACTION_ABORTED::is)) {
+			return MqttPublishException.of(Kind.ROLLED_BACK, topic,
+					"is not sent: an earlier SQL error has undone its transaction", false, failure);
 		}
 		// Whether a failed commit took effect in the database is unknown.
 		boolean unknown = failure instanceof StoreException known && known.getKind() == StoreException.Kind.UNAVAILABLE;

@@ -37,6 +37,14 @@ public interface BatchRouteHandler extends MqttRouteHandler {
 	@Nullable CompletionStage<?> handle(List<Object> elements) throws Exception;
 
 	/**
+	 * Returns the class of every converted payload.
+	 * @return {@code null} if it is unknown
+	 */
+	default @Nullable Class<?> payloadType() {
+		return null;
+	}
+
+	/**
 	 * Returns whether the result of a call is published. A failed call has no result, so
 	 * none of its messages counts as handled.
 	 * @return {@code true} with {@code @SendTo}

@@ -24,6 +24,7 @@ import io.gobridge.mqtt.route.transaction.SharingObstacle;
 import io.gobridge.mqtt.route.transaction.TransactionSharing;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.transaction.CommitGuard;
 import io.gobridge.mqtt.transaction.TransactionRefusals;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -236,7 +237,8 @@ public final class TransactionalHandler {
 		}
 		catch (Exception ex) {
 			SharingObstacle obstacle = found.get();
-			if (obstacle == null || !obstacle.isInAnyTransaction() || AbandonableCall.isCurrentAbandoned()) {
+			if (obstacle == null || !obstacle.isInAnyTransaction() || AbandonableCall.isCurrentAbandoned()
+					|| CommitGuard.hasRefused()) {
 				throw ex;
 			}
 			this.sharing.suspend(obstacle);

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.transaction;
 
 import java.util.concurrent.Callable;
 
+import io.gobridge.mqtt.runtime.AbandonableCall.AbandonedException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,9 +46,25 @@ public final class CommitGuard {
 	 * handler has caught that
 	 */
 	public <T extends @Nullable Object> T call(Callable<T> work) throws Exception {
-		T result = ScopedValue.where(CURRENT, this).call(work::call);
+		T result;
+		try {
+			result = ScopedValue.where(CURRENT, this).call(work::call);
+		}
+		catch (Exception ex) {
+			// A failure that follows the refusal must not hide it, or lead to a retry.
+			if (this.refusal != null && !(ex instanceof AbandonedException)
+					&& !DatabaseFailures.has(ex, (cause) -> cause == this.refusal)) {
+				failIfRefused();
+			}
+			throw ex;
+		}
 		failIfRefused();
 		return result;
+	}
+
+	/** Whether a commit was refused in the calling thread's call, which then fails. */
+	public static boolean hasRefused() {
+		return CURRENT.isBound() && CURRENT.get().refusal != null;
 	}
 
 	static @Nullable CommitGuard current() {

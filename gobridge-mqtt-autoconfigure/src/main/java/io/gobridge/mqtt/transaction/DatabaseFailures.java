@@ -134,7 +134,9 @@ public final class DatabaseFailures {
 				return true;
 			}
 			if (withSubclasses || isUnavailableType(cause.getClass())) {
-				if (sign == Sign.NOT_OPENED && cause.getCause() != null) {
+				// Spring reports a savepoint in an aborted transaction alike.
+				if (sign == Sign.NOT_OPENED && cause.getCause() != null
+						&& !SqlError.TRANSACTION_ABORTED.is(cause.getCause())) {
 					return true;
 				}
 				resourceFailure |= sign == Sign.RESOURCE_FAILURE;

@@ -133,13 +133,13 @@ final class JdbcWatcher implements InvocationHandler {
 		String text = (arguments != null && arguments[0] instanceof String first) ? first : this.sql;
 		switch (method.getName()) {
 			case "equals" -> {
-				return proxy == arguments[0];
+				// Spring closes a connection that does not equal its transaction's.
+				return proxy == arguments[0] || this.target.equals(arguments[0]);
 			}
 			case "execute", "executeQuery", "executeUpdate", "executeLargeUpdate", "addBatch" ->
 				this.log.attempted(text);
 			// What the application does with the driver's own objects stays unseen.
-			case "unwrap", "getTargetConnection", "getCopyAPI", "getLargeObjectAPI", "insertRow", "updateRow",
-					"deleteRow" ->
+			case "unwrap", "getCopyAPI", "getLargeObjectAPI", "insertRow", "updateRow", "deleteRow" ->
 				this.log.attempted(null);
 			case "commit" -> this.log.commits();
 			default -> {
@@ -155,14 +155,19 @@ final class JdbcWatcher implements InvocationHandler {
 			}
 			throw ex.getTargetException();
 		}
-		return (result != null && WATCHED.contains(method.getReturnType()) && !method.getName().startsWith("getTarget"))
+		return (result != null && WATCHED.contains(method.getReturnType()))
 				? watch(result, method.getReturnType(), Objects.requireNonNullElse(this.connection, proxy), text)
 				: result;
 	}
 
 	private Object watch(Object result, Class<?> type, Object connection, @Nullable String sql) throws SQLException {
 		if (type == Connection.class) {
-			return connection;
+			if (connection.equals(result)) {
+				return connection;
+			}
+			// Another proxy lets its statements name the connection behind it.
+			this.log.attempted(null);
+			return result;
 		}
 		// Wrapping every result set would slow each read. Only one that streams or can be
 		// updated still talks to the database.

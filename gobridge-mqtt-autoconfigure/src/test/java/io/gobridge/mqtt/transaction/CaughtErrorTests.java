@@ -264,6 +264,32 @@ class CaughtErrorTests {
 	}
 
 	@Test
+	void aNestedTransactionAfterACaughtErrorIsNoOutage() {
+		start(DatabaseKind.POSTGRESQL, "resilient", false);
+		TransactionTemplate nested = this.application.transaction();
+		nested.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
+		this.application.deliver("single", 5, (number) -> {
+			catchDuplicate(this.jdbc::update);
+			nested.executeWithoutResult((status) -> insert(number));
+		});
+		assertUndone(5);
+	}
+
+	@Test
+	void aPublishInAnUndoneTransactionRollsBackWithIt() {
+		start(DatabaseKind.POSTGRESQL, "resilient", false);
+		assertThat(this.application.deliver(this.application.route((route) -> route), 5, (number) -> {
+			this.application.transaction().executeWithoutResult((status) -> {
+				catchDuplicate(this.jdbc::update);
+				this.application.mqtt().publishDurably("stored", "1");
+				status.setRollbackOnly();
+			});
+			insert(number);
+		})).isEqualTo(ALL);
+		assertThat(this.application.deadLetters()).isZero();
+	}
+
+	@Test
 	void aCaughtConflictOnPostgreSqlIsRetried() {
 		start(DatabaseKind.POSTGRESQL, "resilient", false);
 		Set<Integer> victims = new HashSet<>(List.of(2, 4));
@@ -375,10 +401,10 @@ class CaughtErrorTests {
 		assertThat(
 				this.application.deliver(this.application.route((route) -> route.transactionSize(100)), 5, (number) -> {
 					insert(number);
-					catchException(() -> separate.executeWithoutResult((status) -> {
+					catchException(() -> this.application.inService(() -> separate.executeWithoutResult((status) -> {
 						insert(10 + number);
 						catchDuplicate(this.jdbc::update);
-					}));
+					})));
 				}))
 			.as("an inner transaction")
 			.isEmpty();

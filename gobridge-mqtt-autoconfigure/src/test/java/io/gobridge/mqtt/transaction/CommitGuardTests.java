@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.transaction;
 
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
@@ -27,6 +28,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -243,6 +245,22 @@ class CommitGuardTests {
 			assertThat(refusal != null && DatabaseFailures.isLockConflict(refusal)).isEqualTo(rollsBack);
 			assertThat(rows()).isEqualTo(rollsBack ? List.of() : List.of(1, 2));
 		}
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void releasingTheConnectionOfAStatementLeavesTheTransactionOpen(boolean proxies) throws Exception {
+		connect(DatabaseKind.POSTGRESQL);
+		DataSource database = proxies
+				? new TransactionAwareDataSourceProxy(new LazyConnectionDataSourceProxy(this.pool)) : this.pool;
+		use(database);
+		handle(() -> {
+			this.jdbc.queryForStream("select 1", (row, number) -> 1).close();
+			DataSourceUtils.releaseConnection(
+					this.jdbc.query("select 1", (ResultSet row) -> row.getStatement().getConnection()), database);
+			insert(1);
+		});
+		assertThat(rows()).containsExactly(1);
 	}
 
 	@Test

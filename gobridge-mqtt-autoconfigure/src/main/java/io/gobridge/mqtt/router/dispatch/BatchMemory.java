@@ -2,6 +2,7 @@ package io.gobridge.mqtt.router.dispatch;
 
 import java.util.List;
 
+import io.gobridge.mqtt.route.BatchRouteHandler;
 import io.gobridge.mqtt.route.payload.ContentEncoding;
 import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.router.lane.Route;
@@ -18,6 +19,11 @@ final class BatchMemory {
 	/** The heap that a byte of payload may become, as when JSON is read as maps. */
 	private static final int GROWTH = 24;
 
+	/** The same for text and bytes, which are only copied. */
+	private static final int RAW_GROWTH = 4;
+
+	private final int growth;
+
 	private final MemoryBudget budget;
 
 	private final MemoryBudget.Share share;
@@ -28,11 +34,13 @@ final class BatchMemory {
 		this.budget = budget;
 		this.share = budget.newShare();
 		this.route = route;
+		Class<?> type = (route.definition().handler() instanceof BatchRouteHandler batch) ? batch.payloadType() : null;
+		this.growth = (type == String.class || type == byte[].class) ? RAW_GROWTH : GROWTH;
 	}
 
 	/** The sum of {@link RoutedDelivery#contentSize()} at which a batch ends now. */
 	long limit() {
-		long limit = Math.max(1, this.share.limit() / GROWTH / this.route.lanes());
+		long limit = Math.max(1, this.share.limit() / this.growth / this.route.lanes());
 		RouteContent content = this.route.registration().content();
 		return (content.encoding() == ContentEncoding.IDENTITY) ? limit : Math.min(limit, content.maxInflatedTotal());
 	}
@@ -51,7 +59,7 @@ final class BatchMemory {
 		synchronized (this.budget) {
 			// Other routes may have taken room while the payloads were inflated.
 			limit = Math.min(limit, limit());
-			long held = GROWTH * Math.min(wanted, limit);
+			long held = this.growth * Math.min(wanted, limit);
 			this.share.add(held);
 			Worker.then(() -> this.share.add(-held));
 		}

@@ -62,6 +62,13 @@ class BatchMemoryTests extends InboxRouterFixture {
 	}
 
 	@Test
+	void textNeedsLessRoomThanConvertedPayloads() {
+		deploy(route("text").batchHandler(String.class, (payloads, contexts) -> this.batches.add(payloads.size())));
+		publish("text", 12, this.guaranteed + 4);
+		assertThat(this.batches).containsExactly(6, 6);
+	}
+
+	@Test
 	void aMessageBeyondTheLimitIsHandledAlone() {
 		deploy(route("large"));
 		publish("large", 2, 2 * this.guaranteed);
