@@ -63,7 +63,7 @@ class BatchMemoryTests extends InboxRouterFixture {
 
 	@Test
 	void textNeedsLessRoomThanConvertedPayloads() {
-		deploy(route("text").batchHandler(String.class, (payloads, contexts) -> this.batches.add(payloads.size())));
+		deploy(route("text"));
 		publish("text", 12, this.guaranteed + 4);
 		assertThat(this.batches).containsExactly(6, 6);
 	}
@@ -145,6 +145,11 @@ class BatchMemoryTests extends InboxRouterFixture {
 					BatchMemoryTests.this.batches.add(elements.size());
 					BatchMemoryTests.this.convertedAtCall.add(BatchMemoryTests.this.converted);
 					return null;
+				}
+
+				@Override
+				public Class<?> payloadType() {
+					return topic.equals("text") ? String.class : null;
 				}
 
 				@Override
