@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
+import io.gobridge.mqtt.comparison.RouteSettings.Grouping;
 import io.gobridge.mqtt.comparison.Write.Form;
 
 import org.springframework.transaction.annotation.Propagation;
@@ -35,6 +36,10 @@ final class StepGenerator {
 	}
 
 	List<Step> handler() {
+		// The usual batch handler stores all its messages with one JDBC batch.
+		if (this.route.grouping() == Grouping.BY_STEP && this.route.hasTransaction() && this.dice.percent(30)) {
+			return List.of(new BatchWrite(name("row"), this.dice.between(1, 2), fault()));
+		}
 		return (this.route.hasTransaction() && this.dice.percent(12)) ? idempotencyKey() : steps(0, 4);
 	}
 
