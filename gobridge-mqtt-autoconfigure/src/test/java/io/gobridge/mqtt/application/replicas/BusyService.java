@@ -19,10 +19,14 @@ import static io.gobridge.mqtt.application.replicas.EventSize.await;
  */
 final class BusyService {
 
-	/** The readings a second. The machine needs time to spare for a backlog. */
-	static final int RATE = Integer.getInteger("recovery.rate", 100);
+	/** With fewer readings a second, a fault would leave hardly any backlog. */
+	private static final int LOWEST_RATE = 30;
+
+	private static final int HIGHEST_RATE = 100;
 
 	private static final int CUSTOMERS = 40;
+
+	private static final int DEVICES = CUSTOMERS * BusyApplication.LANES;
 
 	private static final Duration SAMPLE = Duration.ofSeconds(5);
 
@@ -34,6 +38,9 @@ final class BusyService {
 	final Event event;
 
 	private final String preset;
+
+	/** The readings a second. */
+	private final int rate;
 
 	private final StreamingPostgreSql database;
 
@@ -66,9 +73,30 @@ final class BusyService {
 		await("the subscriptions of " + leader).until(() -> sessionsOf(leader) == CUSTOMERS);
 		start();
 		this.visitor = test.open(new PageVisitor(leader));
-		Devices devices = test
-			.open(Devices.unceasing(broker.port(), CUSTOMERS, CUSTOMERS * BusyApplication.LANES, RATE));
+		Devices trial = test.open(Devices.onGateways(broker.port(), CUSTOMERS, DEVICES, 2 * HIGHEST_RATE, 0,
+				() -> commands.count() + CUSTOMERS));
+		this.rate = chooseRate(commands);
+		trial.finish();
+		Devices devices = test.open(Devices.unceasing(broker.port(), CUSTOMERS, DEVICES, this.rate, trial.next()));
 		this.event = Event.beginWith(devices, preset + " under load", this.service);
+	}
+
+	/**
+	 * Returns half of what the service handles while its devices wait for it, since it
+	 * needs time to spare for a backlog. Those devices keep one reading for each customer
+	 * on its way: a longer queue would share commits, and overstate a steady load.
+	 */
+	private int chooseRate(ReceivedCommands commands) {
+		// The first readings load classes and warm up the compiler.
+		await("the first commands").until(() -> commands.count() >= DEVICES);
+		int before = commands.count();
+		long begun = System.nanoTime();
+		await("the end of the trial").until(() -> System.nanoTime() - begun >= SAMPLE.toNanos());
+		long handled = Math.round((commands.count() - before) * 1e9 / (System.nanoTime() - begun));
+		int rate = Math.clamp(handled / 2, LOWEST_RATE, HIGHEST_RATE);
+		System.out.println(
+				this.preset + " handled " + handled + " readings a second in a trial, so its devices send " + rate);
+		return rate;
 	}
 
 	/** Starts a process, and returns once it answers. */
@@ -139,7 +167,7 @@ final class BusyService {
 				askAll("backlog").stream().mapToInt(Integer::parseInt).sum());
 		int outbox = this.service.deduplicated.jdbc()
 			.queryForObject("select count(*) from GOBRIDGE_OUTBOX where STATE = 0", Integer.class);
-		return new Load(end - first, backlog, outbox, this.visitor.failures() - failedPages,
+		return new Load(this.rate, end - first, backlog, outbox, this.visitor.failures() - failedPages,
 				this.requests.openConnections(), this.brokerLink.openConnections(),
 				requests.stream().map((statements) -> String.join("; ", statements)).toList(), askAll("threads"),
 				askAll("all problems"));

@@ -76,10 +76,18 @@ final class Devices implements AutoCloseable {
 	 * @param gateways the number of connections that the devices share. Their topics are
 	 * {@code readings/<gateway>/<device>}
 	 * @param rate the readings a second of all devices together
+	 * @param first the number of the first reading
 	 */
-	static Devices unceasing(int port, int gateways, int count, int rate) {
+	static Devices unceasing(int port, int gateways, int count, int rate, int first) {
+		return onGateways(port, gateways, count, rate, first, () -> Integer.MAX_VALUE);
+	}
+
+	/**
+	 * Like {@link #unceasing}, but the devices pause at the number that a limit supplies.
+	 */
+	static Devices onGateways(int port, int gateways, int count, int rate, int first, IntSupplier limit) {
 		List<TestClient> clients = Stream.generate(() -> TestClient.reconnecting(port)).limit(gateways).toList();
-		return new Devices(clients, count, rate, 0, 0, () -> Integer.MAX_VALUE);
+		return new Devices(clients, count, rate, first, 0, limit);
 	}
 
 	private void publish(IntSupplier limit) {

@@ -12,6 +12,7 @@ import static org.assertj.core.api.SoftAssertions.assertSoftly;
  * What all processes of a {@link BusyService} did during a few seconds, and what they
  * held at the end.
  *
+ * @param rate the readings a second
  * @param readings the readings that the devices sent
  * @param backlog the readings since the start that have no row, or the size of the
  * inboxes if that is greater
@@ -20,13 +21,13 @@ import static org.assertj.core.api.SoftAssertions.assertSoftly;
  * @param threads the names of the threads
  * @param problems the reasons of the sessions' problems
  */
-record Load(int readings, int backlog, int outbox, int failedPages, int databaseConnections, long brokerConnections,
-		List<String> requests, List<String> threads, List<String> problems) {
+record Load(int rate, int readings, int backlog, int outbox, int failedPages, int databaseConnections,
+		long brokerConnections, List<String> requests, List<String> threads, List<String> problems) {
 
 	void assertKeepsUp() {
 		assertSoftly((softly) -> {
-			softly.assertThat(this.backlog).as("the backlog").isLessThan(BusyService.RATE / 2);
-			softly.assertThat(this.outbox).as("the outbox").isLessThan(BusyService.RATE / 2);
+			softly.assertThat(this.backlog).as("the backlog").isLessThan(this.rate / 2);
+			softly.assertThat(this.outbox).as("the outbox").isLessThan(this.rate / 2);
 			softly.assertThat(this.failedPages).as("failed pages").isZero();
 			softly.assertThat(logins()).as("new connections to the database").isZero();
 			softly.assertThat(counted(this.problems)).as("problems").isEmpty();

@@ -38,6 +38,11 @@ final class ReceivedCommands implements AutoCloseable {
 		this.timer.scheduleWithFixedDelay(this::record, 0, 500, TimeUnit.MILLISECONDS);
 	}
 
+	/** Counts the commands that have arrived, recorded or not. */
+	int count() {
+		return this.recorded.keySet().stream().mapToInt((client) -> (int) client.count()).sum();
+	}
+
 	private void record() {
 		List<Object[]> rows = new ArrayList<>();
 		this.recorded.replaceAll((client, count) -> {
