@@ -125,6 +125,11 @@ public final class GuardedTransaction {
 			return false;
 		}
 		catch (SQLException ex) {
+			if (SqlError.TRANSACTION_ABORTED.is(ex)) {
+				// With pending changes, plain Spring throws too, and a handler may catch
+				// that.
+				flush.run();
+			}
 			throw this.call.refuse(new IllegalStateException(
 					DatabaseFailures.isUnavailable(ex) ? "The transaction has lost its connection to the database"
 							: "The database has rolled back the transaction after an SQL error that the handler caught",

@@ -1,10 +1,13 @@
 package io.gobridge.mqtt.deduplication;
 
 import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
+
+import javax.sql.DataSource;
 
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
@@ -20,6 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.postgresql.ds.PGSimpleDataSource;
+import org.postgresql.jdbc.AutoSave;
 
 import org.springframework.transaction.PlatformTransactionManager;
 
@@ -39,6 +44,10 @@ class SharedTransactionComparisonTests {
 
 	private static final int SIZE = 10;
 
+	/** On PostgreSQL, these make dead letters unless the application sets autosave. */
+	private static final List<OrdinaryHandler> CONTINUE_AFTER_ERRORS = List.of(OrdinaryHandler.CATCHES_A_DUPLICATE_KEY,
+			OrdinaryHandler.INSERTS_OR_UPDATES, OrdinaryHandler.CATCHES_EVERYTHING);
+
 	@AutoClose
 	private static final MosquittoBroker BROKER = MosquittoBroker.run();
 
@@ -57,9 +66,14 @@ class SharedTransactionComparisonTests {
 
 	@ParameterizedTest
 	@MethodSource("handlers")
-	void aTransactionSizeChangesNoResult(DatabaseKind kind, OrdinaryHandler handler) {
+	void aTransactionSizeChangesNoResult(DatabaseKind kind, OrdinaryHandler handler) throws SQLException {
 		this.handler = handler;
-		this.application = new SharingApplication(BROKER, kind.createEmpty(), false,
+		DataSource database = kind.createEmpty();
+		if (kind == DatabaseKind.POSTGRESQL && CONTINUE_AFTER_ERRORS.contains(handler)) {
+			database.unwrap(PGSimpleDataSource.class).setAutosave(AutoSave.ALWAYS);
+			database.unwrap(PGSimpleDataSource.class).setCleanupSavepoints(true);
+		}
+		this.application = new SharingApplication(BROKER, database, false,
 				(context) -> context.registerBean(Routes.class, () -> new Routes(this)));
 		OrdinaryHandler.schema(kind).forEach(this.application.jdbc::execute);
 

@@ -264,6 +264,19 @@ class CaughtErrorTests {
 	}
 
 	@Test
+	void aHandlerMayCatchAFlushThatFailsAfterACaughtError() {
+		start(DatabaseKind.POSTGRESQL, "resilient", true);
+		assertThat(this.application.deliver(this.application.route((route) -> route), 5, (number) -> {
+			assertThat(catchException(() -> this.application.inService(() -> {
+				this.application.entities().persist(new Reading(-number));
+				catchException(() -> this.jdbc.update("insert into device values (null)"));
+			}))).isNotNull();
+			insert(number);
+		})).isEqualTo(ALL);
+		assertThat(this.application.deadLetters()).isZero();
+	}
+
+	@Test
 	void aNestedTransactionAfterACaughtErrorIsNoOutage() {
 		start(DatabaseKind.POSTGRESQL, "resilient", false);
 		TransactionTemplate nested = this.application.transaction();
