@@ -45,7 +45,7 @@ class BatchHeapTests {
 	@ParameterizedTest
 	@CsvSource({ "maps, 8000", "maps copies compressed, 2000" })
 	void aBacklogOfMapsIsHandledAndSmallPayloadsFillTheirBatches(String routes, int backlog) {
-		try (MosquittoBroker broker = MosquittoBroker.builder().config("max_queued_messages 0").start();
+		try (MosquittoBroker broker = MosquittoBroker.run();
 				ChildProcess child = TestApplication
 					.of(TestApplication.Starter.class, JacksonAutoConfiguration.class, Application.class)
 					.mqtt("client-id=batches", "url=" + broker.url())
