@@ -31,8 +31,6 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.annotation.TransactionManagementConfigurer;
-import org.springframework.transaction.interceptor.NoRollbackRuleAttribute;
-import org.springframework.transaction.interceptor.RuleBasedTransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -105,7 +103,7 @@ public final class HandlerTransaction implements RouteTransaction {
 		if (method != null) {
 			definition.setName(ClassUtils.getQualifiedMethodName(method.declared(), method.type()));
 			for (TransactionAdvice advice : TransactionAdvice.of(method.bean(), method.declared(), method.type())) {
-				check(advice.attribute(), method, setting);
+				check(advice, method, setting);
 				declared |= advice.attribute().getPropagationBehavior() != TransactionDefinition.PROPAGATION_SUPPORTS;
 				if (manager == null) {
 					definition.setIsolationLevel(advice.attribute().getIsolationLevel());
@@ -126,7 +124,8 @@ public final class HandlerTransaction implements RouteTransaction {
 		return new HandlerTransaction(this.manager, this.definition, this.declared, this.setting, timeout);
 	}
 
-	private static void check(TransactionAttribute attribute, MethodTarget method, String setting) {
+	private static void check(TransactionAdvice advice, MethodTarget method, String setting) {
+		TransactionAttribute attribute = advice.attribute();
 		boolean keyed = KEYS.equals(setting);
 		int propagation = attribute.getPropagationBehavior();
 		if (propagation != TransactionDefinition.PROPAGATION_REQUIRED
@@ -141,8 +140,7 @@ public final class HandlerTransaction implements RouteTransaction {
 			throw new InvalidHandlerException(setting + (keyed ? " writes a key" : " shares a transaction that writes")
 					+ ", but the handler's @Transactional is readOnly", "Remove readOnly or " + setting + ".");
 		}
-		if (attribute instanceof RuleBasedTransactionAttribute rules
-				&& rules.getRollbackRules().stream().anyMatch(NoRollbackRuleAttribute.class::isInstance)) {
+		if (advice.exemptsAnException()) {
 			logger.warn(
 					"MQTT route {} {}, so every exception rolls back and noRollbackFor has no effect. "
 							+ "Catch such exceptions in the handler",

@@ -20,9 +20,9 @@ import io.gobridge.mqtt.route.method.RetryAnnotations;
 import io.gobridge.mqtt.route.method.SuspendingFunction;
 import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.route.result.ReturnValues;
-import io.gobridge.mqtt.route.transaction.RollbackRules;
 import io.gobridge.mqtt.transaction.DeclaredTransaction;
 import io.gobridge.mqtt.transaction.FailureNotes;
+import io.gobridge.mqtt.transaction.TransactionAdvice;
 import jakarta.validation.Validator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -197,7 +197,10 @@ final class HandlerMethod {
 	 */
 	boolean isUndoneByFailure() {
 		return this.transaction != null && this.target.declared().getReturnType() == void.class
-				&& committingExceptions(this.transaction).isEmpty() && !RollbackRules.exemptAnException(this.target);
+				&& committingExceptions(this.transaction).isEmpty()
+				&& TransactionAdvice.of(this.target.bean(), this.target.declared(), this.target.type())
+					.stream()
+					.noneMatch(TransactionAdvice::exemptsAnException);
 	}
 
 	/** @see HandlerArguments#payloadType() */

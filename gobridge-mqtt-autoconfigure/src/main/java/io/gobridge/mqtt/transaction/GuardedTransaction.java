@@ -116,6 +116,7 @@ public final class GuardedTransaction {
 				return false;
 			}
 			if (hasNothingToLose()) {
+				// Pending changes of JPA are writes too, so ask again after them.
 				flush.run();
 			}
 			if (hasNothingToLose()) {

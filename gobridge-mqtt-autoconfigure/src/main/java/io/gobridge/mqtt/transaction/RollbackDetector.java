@@ -48,8 +48,8 @@ public final class RollbackDetector {
 	}
 
 	/**
-	 * Whether the database has undone the work of a handler that returned normally, in a
-	 * transaction that covered several messages.
+	 * Whether a handler of several messages has lost its connection during a commit. It
+	 * may have caught that failure, and returned normally.
 	 * @param size the number of messages
 	 * @return whether they must be handled again
 	 */

@@ -120,7 +120,7 @@ final class StatementLog {
 		return this.lockTimeout;
 	}
 
-	/** Forgets all, since the statements so far were not the application's. */
+	/** Forgets the writes and their last error, which were the engine's own. */
 	void clear() {
 		this.writes = 0;
 		this.lastError = null;

@@ -8,6 +8,8 @@ import org.springframework.aop.Advisor;
 import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.transaction.interceptor.NoRollbackRuleAttribute;
+import org.springframework.transaction.interceptor.RuleBasedTransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
@@ -45,6 +47,12 @@ public record TransactionAdvice(TransactionInterceptor interceptor, TransactionA
 			}
 		}
 		return found;
+	}
+
+	/** Whether a rule lets an exception commit, as {@code noRollbackFor} does. */
+	public boolean exemptsAnException() {
+		return this.attribute instanceof RuleBasedTransactionAttribute rules
+				&& rules.getRollbackRules().stream().anyMatch(NoRollbackRuleAttribute.class::isInstance);
 	}
 
 }

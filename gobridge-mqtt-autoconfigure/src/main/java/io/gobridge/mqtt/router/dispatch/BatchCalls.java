@@ -144,9 +144,8 @@ final class BatchCalls {
 			}
 			else {
 				settle(call, taken, left, together, watch,
-						(failure == null && watch.wasAborted(taken.size()))
-								? new IllegalStateException(
-										"The database rolled back the batch after an SQL error that the handler caught")
+						(failure == null && watch.wasAborted(taken.size())) ? new IllegalStateException(
+								"The batch lost its connection during a commit, and the handler caught that failure")
 								: failure);
 			}
 		});

@@ -36,8 +36,8 @@ import io.gobridge.mqtt.router.traffic.ArrivalOutcome;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.SessionLoop;
-import io.micrometer.observation.Observation;
 import io.gobridge.mqtt.transaction.UndoneTransactionException;
+import io.micrometer.observation.Observation;
 import org.jspecify.annotations.Nullable;
 
 /**
