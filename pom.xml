@@ -54,6 +54,7 @@
 		<jmh.version>1.37</jmh.version>
 		<spring-javaformat.version>0.0.48</spring-javaformat.version>
 		<kotlin-compiler.version>2.5.0</kotlin-compiler.version>
+		<maven-dependency-plugin.version>3.11.0</maven-dependency-plugin.version>
 		<test.jvm.args />
 		<!-- Verifying classes slows the start of each context. It finds references to missing classes, so "promises", "full" and the other Boot lines keep it. -->
 		<test.verification>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.verification>

@@ -18,7 +18,6 @@
 		<hivemq-mqtt-client.version>1.4.2</hivemq-mqtt-client.version>
 		<hdrhistogram.version>2.2.2</hdrhistogram.version>
 		<exec-maven-plugin.version>3.8.1</exec-maven-plugin.version>
-		<maven-dependency-plugin.version>3.11.0</maven-dependency-plugin.version>
 		<!-- Options of the side-by-side run, to be overridden with -D on the command line; see README.md. -->
 		<bench.direction>in</bench.direction>
 		<bench.contenders>all</bench.contenders>

@@ -630,6 +630,32 @@
 							</execution>
 						</executions>
 					</plugin>
+					<plugin>
+						<!-- Not a dependency, since the mappers of all tests would then find this module. -->
+						<groupId>org.apache.maven.plugins</groupId>
+						<artifactId>maven-dependency-plugin</artifactId>
+						<version>${maven-dependency-plugin.version}</version>
+						<executions>
+							<execution>
+								<id>kotlin-module</id>
+								<phase>process-test-resources</phase>
+								<goals>
+									<goal>copy</goal>
+								</goals>
+								<configuration>
+									<artifactItems>
+										<artifactItem>
+											<groupId>tools.jackson.module</groupId>
+											<artifactId>jackson-module-kotlin</artifactId>
+											<overWrite>true</overWrite>
+										</artifactItem>
+									</artifactItems>
+									<outputDirectory>${project.build.directory}/kotlin-module</outputDirectory>
+									<stripVersion>true</stripVersion>
+								</configuration>
+							</execution>
+						</executions>
+					</plugin>
 				</plugins>
 			</build>
 		</profile>
