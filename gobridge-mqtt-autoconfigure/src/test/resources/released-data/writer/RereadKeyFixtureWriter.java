@@ -24,6 +24,9 @@ public class RereadKeyFixtureWriter {
 					List<String> lines = new ArrayList<>();
 					List<RereadKeys.Case> cases = new ArrayList<>(RereadKeys.TIMES);
 					cases.add(RereadKeys.INEXACT);
+					if (args[0].endsWith("1f792a52")) {
+						cases.addAll(RereadKeys.NAMES);
+					}
 					for (RereadKeys.Case message : cases) {
 						message.register(routes, new ArrayList<>());
 						message.send(routes);

@@ -24,7 +24,7 @@ import org.springframework.core.ResolvableType;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Messages whose de-duplication key is a value that cf3a79a6 read differently. That
+ * Messages whose de-duplication key is a value that a release read differently. That
  * release stored their keys in {@code released-data}, so the cases must not change.
  */
 final class RereadKeys {
@@ -64,6 +64,13 @@ final class RereadKeys {
 
 	/** The release left {@code seq} at 0. */
 	static final Case INEXACT = new Case("inexact", Counted.class, "payload.seq", "{'Seq':7}");
+
+	/** Messages of 1f792a52, which filled a property from any name with its letters. */
+	static final List<Case> NAMES = List.of(new Case("renamed", Counted.class, "payload.seq", "{'SEQ':7}"),
+			new Case("trailing", Counted.class, "payload.seq", "{'seq_':7}"),
+			new Case("batch-trailing", Times.class, "{payload.id, payload.instant}", "{'id':7,'instant_':1772359200123}"),
+			new Case("cbor-trailing", Times.class, "payload.instant", "{'Id':7,'instant-':1772359200123}"),
+			new Case("one-element", generic(List.class, Times.class), "payload[0].id", "{'id':7}"));
 
 	private RereadKeys() {
 	}

@@ -24,7 +24,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests that a message that cf3a79a6 has handled is still a duplicate, although its
+ * Tests that a message that a release has handled is still a duplicate, although its
  * de-duplication key is a value that the handler now gets differently.
  */
 class RereadKeysTests {
@@ -38,7 +38,7 @@ class RereadKeysTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "digest", "sorted" })
 	void storedKeysStillMatch(String format) throws IOException {
-		Map<String, String> released = released(format);
+		Map<String, String> released = released("cf3a79a6", format);
 		KeyedRoutes.application(this.database)
 			.withPropertyValues("gobridge.mqtt.route.deduplication-keys=" + format)
 			.run((context) -> {
@@ -51,6 +51,28 @@ class RereadKeysTests {
 				}
 				assertThat(this.handled).isEmpty();
 				assertThatAFormerKeyIsOnlyAnAlias(routes);
+			});
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "digest", "sorted" })
+	void keysFromInexactNamesStillMatch(String format) throws IOException {
+		Map<String, String> released = released("1f792a52", format);
+		KeyedRoutes.application(this.database)
+			.withPropertyValues("gobridge.mqtt.route.deduplication-keys=" + format)
+			.run((context) -> {
+				KeyedRoutes routes = new KeyedRoutes(context);
+				released.values().forEach(this::insert);
+				for (List<RereadKeys.Case> messages : List.of(RereadKeys.TIMES, RereadKeys.NAMES)) {
+					for (RereadKeys.Case message : messages) {
+						message.register(routes, this.handled);
+						assertThat(message.send(routes)).as(message.id()).isEqualTo(Verdict.DUPLICATE);
+					}
+				}
+				RereadKeys.Case renamed = RereadKeys.NAMES.getFirst();
+				assertThat(renamed.send(routes, "{'SEQ':8,'Seq_':'x','at':1}")).isEqualTo(Verdict.NEW);
+				assertThat(renamed.send(routes, "{'SEQ':8,'Seq_':'x','at':1}")).isEqualTo(Verdict.DUPLICATE);
+				assertThat(this.handled).extracting("seq").containsExactly(8L);
 			});
 	}
 
@@ -87,8 +109,8 @@ class RereadKeysTests {
 				HexFormat.of().parseHex(hashes[1]), Long.MAX_VALUE);
 	}
 
-	private static Map<String, String> released(String format) throws IOException {
-		return new ClassPathResource("released-data/cf3a79a6/reread-keys-" + format + ".csv")
+	private static Map<String, String> released(String release, String format) throws IOException {
+		return new ClassPathResource("released-data/" + release + "/reread-keys-" + format + ".csv")
 			.getContentAsString(StandardCharsets.US_ASCII)
 			.lines()
 			.map((line) -> line.split(",", 2))

@@ -92,7 +92,6 @@ class PayloadShapeTests {
 		List<Shape> shapes = List.of(new Shape(ResolvableType.forClass(type), json, type.getSimpleName()),
 				new Shape(of(Box.class, type), member, "'value'"), new Shape(of(Bean.class, type), member, "'value'"),
 				new Shape(of(Maybe.class, type), member, "'value'"),
-				new Shape(of(Box.class, type), "{'Value':" + json + "}", "'value'"),
 				new Shape(of(List.class, type), "[" + json + "]", "'[0]'"),
 				new Shape(of(Keyed.class, type), "{'values':{'s3cret':[" + json + "]}}", "'values[...][0]'"),
 				new Shape(of(Typed.class, type), "{'value':" + json + ",'type':'typed'}", "'value'"));
@@ -142,8 +141,8 @@ class PayloadShapeTests {
 				arguments(Sensor[].class, STRANGE, "[time, energy] in Sensor", "neither an array"),
 				arguments(Sensor[].class, "{}", "Sensor[]", "empty object"),
 				arguments(Air.class, "{'pm1_0':3,'pm2_5':4}", "'pm10'", "@JsonProperty"),
-				arguments(Air.class, "{'PM25':{'a':1}}", "'pm25'", "an object is not a valid"),
-				arguments(Air.class, "{'PM25':'n/a'}", "'pm25'", "a value is not a valid"),
+				arguments(Air.class, "{'pm25':{'a':1}}", "'pm25'", "an object is not a valid"),
+				arguments(Air.class, "{'pm25':'n/a'}", "'pm25'", "is not a valid"),
 				arguments(Tree.class, "{'Next':".repeat(40) + "{}" + "}".repeat(40), "next", "exact names"));
 	}
 
@@ -190,7 +189,7 @@ class PayloadShapeTests {
 				arguments(Built.class, STRANGE, "[name] in Builder"),
 				arguments(Command.class, "{'s3cret':1,'type':'dim'}", "[level] in Dim"),
 				arguments(Sensor[].class, "[" + STRANGE + "]", "in Sensor"),
-				arguments(Hidden.class, "{'celsius':21.5}", "no setters in Hidden"));
+				arguments(Hidden.class, "{'kelvin':21.5}", "no setters in Hidden"));
 	}
 
 	@Test

@@ -25,13 +25,14 @@ import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
+import tools.jackson.databind.exc.InvalidFormatException;
 import tools.jackson.databind.node.StringNode;
 
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Reads an enum constant in any letter case, and refuses a number that Jackson has taken
- * for a position.
+ * Reads an enum constant in any letter case that cannot change a unit, and refuses a
+ * number that Jackson has taken for a position.
  */
 final class EnumRule extends DelegatingDeserializer {
 
@@ -119,16 +120,22 @@ final class EnumRule extends DelegatingDeserializer {
 	}
 
 	private Object inexact(JsonParser parser, DeserializationContext context, String name) {
-		List<Object> similar = this.names.keySet()
+		List<String> similar = this.names.keySet()
 			.stream()
 			.filter((known) -> this.anyCase && known.equalsIgnoreCase(name))
-			.map(this.names::get)
-			.distinct()
 			.toList();
-		if (similar.size() > 1) {
+		if (similar.stream().map(this.names::get).distinct().count() > 1) {
 			throw TextRules.ambiguousConstant(handledType());
 		}
-		Object value = similar.isEmpty() ? this._delegatee.deserialize(parser, context) : similar.get(0);
+		boolean unit = similar.stream().anyMatch((known) -> TextRules.caseIsMeaningful(name, known));
+		Object value;
+		try {
+			value = (similar.isEmpty() || unit) ? this._delegatee.deserialize(parser, context)
+					: this.names.get(similar.get(0));
+		}
+		catch (InvalidFormatException ex) {
+			throw unit ? TextRules.ambiguousUnit(handledType()) : ex;
+		}
 		if (!this.positions && value instanceof Enum<?> constant && name.equals(Integer.toString(constant.ordinal()))) {
 			throw TextRules.ambiguousPosition(handledType());
 		}

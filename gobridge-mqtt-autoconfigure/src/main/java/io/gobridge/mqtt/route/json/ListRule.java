@@ -1,19 +1,19 @@
 package io.gobridge.mqtt.route.json;
 
+import java.util.ArrayList;
+import java.util.List;
+
 import io.gobridge.mqtt.route.payload.RefusedValueException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.ValueDeserializer;
-import tools.jackson.databind.annotation.JacksonStdImpl;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.util.TokenBuffer;
 
 /**
- * Reads one object as a list of one. The annotation keeps Jackson's fast path for untyped
- * values.
+ * Reads one object as a list of one, unless it may be an envelope around the elements.
  */
-@JacksonStdImpl
 final class ListRule extends DelegatingDeserializer {
 
 	ListRule(ValueDeserializer<?> deserializer) {
@@ -33,25 +33,37 @@ final class ListRule extends DelegatingDeserializer {
 		}
 		// PHP and Lua write an empty array as an object.
 		if (parser.nextToken() == JsonToken.END_OBJECT) {
-			throw new RefusedValueException(
-					"an empty object could be an empty list or an empty element. Declare a JsonNode");
+			throw RefusedValueException
+				.ofOtherKind("an empty object could be an empty list or an empty element. Declare a JsonNode");
 		}
 		TokenBuffer array = context.bufferForInputBuffering(parser);
 		array.writeStartArray();
 		array.writeStartObject();
+		List<String> nested = new ArrayList<>();
 		for (; parser.hasToken(JsonToken.PROPERTY_NAME); parser.nextToken()) {
+			String member = parser.currentName();
+			array.writeName(member);
+			if (parser.nextToken().isStructStart()) {
+				nested.add(member);
+			}
 			array.copyCurrentStructure(parser);
 		}
 		array.writeEndObject();
 		array.writeEndArray();
 		RuleContext.Findings findings = RuleContext.findings(context);
-		findings.unmatched = null;
+		findings.last = null;
 		JsonParser replay = RuleContext.replay(array, parser, context);
 		try {
 			Object list = this._delegatee.deserialize(replay, context);
-			if (findings.unmatched != null) {
-				throw new RefusedValueException("an object is neither an array nor one of its elements, which have "
-						+ findings.unmatched.describe() + ". Declare a type with the publisher's nesting");
+			MemberParser element = findings.last;
+			if ((element != null) ? element.isUnmatched() || !nested.stream().allMatch(element::hasUsed)
+					: !nested.isEmpty()) {
+				String refusal = "an object is neither an array nor one of its elements"
+						+ ((element != null) ? ", which have " + element.names.describe() : "")
+						+ ". Declare a type with the publisher's nesting. If it is one element, set "
+						+ "spring.jackson.deserialization.accept-single-value-as-array=true";
+				throw nested.isEmpty() ? RefusedValueException.ofOtherKind(refusal)
+						: new RefusedValueException(refusal);
 			}
 			return list;
 		}

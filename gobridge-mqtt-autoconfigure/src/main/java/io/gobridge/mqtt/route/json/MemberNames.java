@@ -1,10 +1,10 @@
 package io.gobridge.mqtt.route.json;
 
+import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import io.gobridge.mqtt.route.payload.RefusedValueException;
 import io.gobridge.mqtt.runtime.LogText;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,8 @@ import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.PropertyName;
 import tools.jackson.databind.deser.SettableBeanProperty;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
+
+import org.springframework.util.ReflectionUtils;
 
 /** The member names that fill the properties of a class. Thread-safe. */
 final class MemberNames {
@@ -33,6 +36,11 @@ final class MemberNames {
 
 	/** The name of each property, by its index. */
 	final List<String> properties = new ArrayList<>();
+
+	/** Jackson's reader of each property, by its index. An unwrapped one has none. */
+	final List<@Nullable SettableBeanProperty> readers = new ArrayList<>();
+
+	final HiddenFields hidden;
 
 	/** Whether the class is created from one value, such as a map of all members. */
 	final boolean delegates;
@@ -56,7 +64,11 @@ final class MemberNames {
 	 */
 	private final @Nullable Member[] recent = new @Nullable Member[32];
 
+	/** The properties, by the {@link Spelling#letters} of their names and aliases. */
 	private final Map<String, Set<Integer>> similar = new HashMap<>();
+
+	/** The name and the aliases of each property, by its index. */
+	private final List<List<String>> spellings = new ArrayList<>();
 
 	/** The annotation of another library that names a member, by that name. */
 	private final Map<String, String> foreign;
@@ -70,29 +82,38 @@ final class MemberNames {
 		this.foreignTree = (this.takesAny || this.delegates) ? null : ForeignTrees.explain(this.type);
 		this.exact = bean.isCaseInsensitive() ? new TreeMap<>(String.CASE_INSENSITIVE_ORDER) : new HashMap<>();
 		this.foreign = IgnoredAnnotations.memberNames(description);
-		Consumer<SettableBeanProperty> add = (property) -> add(property.getName(), property.findAliases(config));
+		Consumer<SettableBeanProperty> add = (property) -> add(property.getName(), property.findAliases(config),
+				property);
 		bean.properties().forEachRemaining(add);
 		bean.creatorProperties().forEachRemaining(add);
 		Set<String> unwrapped = new TreeSet<>();
 		bean.collectAllPropertyNamesTo(unwrapped);
-		unwrapped.forEach((name) -> add(name, List.of()));
+		unwrapped.forEach((name) -> add(name, List.of(), null));
 		JsonIgnoreProperties.Value ignored = config.getDefaultPropertyIgnorals(this.type, description.getClassInfo());
 		Stream
 			.concat(description.getIgnoredPropertyNames().stream(),
 					(ignored != null) ? ignored.findIgnoredForDeserialization().stream() : Stream.empty())
 			.forEach((name) -> this.exact.putIfAbsent(name, IGNORED));
 		ignoredHere.forEach((name) -> this.exact.put(name, IGNORED));
+		JsonIncludeProperties.Value inclusions = config.getDefaultPropertyInclusions(this.type,
+				description.getClassInfo());
+		Set<String> included = (inclusions != null) ? inclusions.getIncluded() : null;
+		this.hidden = new HiddenFields(description, bean.getValueInstantiator(),
+				(name) -> this.takesAny || ignores(name) || (included != null && !included.contains(name)));
 		this.plain = ignoredHere.isEmpty() ? PlainObjectReader.of(bean, this.properties, context) : null;
 	}
 
-	private void add(String name, List<PropertyName> aliases) {
+	private void add(String name, List<PropertyName> aliases, @Nullable SettableBeanProperty reader) {
 		Integer known = this.exact.get(name);
 		if (known == null || (!this.properties.get(known).equals(name) && !aliases.isEmpty())) {
 			int index = this.properties.size();
 			this.properties.add(name);
-			Stream.concat(Stream.of(name), aliases.stream().map(PropertyName::getSimpleName)).forEach((each) -> {
+			this.readers.add(reader);
+			this.spellings
+				.add(Stream.concat(Stream.of(name), aliases.stream().map(PropertyName::getSimpleName)).toList());
+			this.spellings.get(index).forEach((each) -> {
 				this.exact.putIfAbsent(each, index);
-				this.similar.computeIfAbsent(simplify(each), (key) -> new TreeSet<>()).add(index);
+				this.similar.computeIfAbsent(Spelling.letters(each), (key) -> new TreeSet<>()).add(index);
 			});
 		}
 	}
@@ -112,19 +133,40 @@ final class MemberNames {
 		return recent.index;
 	}
 
-	/**
-	 * The properties whose names differ from a member's only in letter case, "_" and "-".
-	 * In short names the case has a meaning, as in T and t. A leading "_" marks metadata,
-	 * and a leading "-" the opposite.
-	 */
-	Set<Integer> similar(String member) {
-		String simple = simplify(member);
-		return (simple.length() <= 2 || member.startsWith("_") || member.startsWith("-")) ? Set.of()
-				: this.similar.getOrDefault(simple, Set.of());
+	boolean ignores(String member) {
+		return this.exact.getOrDefault(member, UNKNOWN) == IGNORED;
 	}
 
-	private static String simplify(String name) {
-		return name.replace("_", "").replace("-", "").toLowerCase(Locale.ROOT);
+	/** Whether the class has a property with exactly this name, or ignores it. */
+	boolean knows(String member) {
+		return this.exact.containsKey(member);
+	}
+
+	/** The properties whose names have the same letters as a member's. */
+	Set<Integer> similar(String member) {
+		String letters = Spelling.letters(member);
+		return Spelling.mayVary(member, letters) ? this.similar.getOrDefault(letters, Set.of()) : Set.of();
+	}
+
+	/** Whether a name of a similar property has the same words as a member's. */
+	boolean hasWords(int property, String member) {
+		List<String> names = this.spellings.get(property);
+		for (String name : names) {
+			if ((names.size() == 1 || Spelling.letters(name).equals(Spelling.letters(member)))
+					&& Spelling.haveSameWords(member, name)) {
+				return true;
+			}
+		}
+		return false;
+	}
+
+	/**
+	 * Whether a member is refused if a similar property cannot read it: the property
+	 * cannot be {@code null}, or another library's annotation names the member.
+	 */
+	boolean mustRead(String member, int property) {
+		SettableBeanProperty reader = this.readers.get(property);
+		return reader == null || reader.getType().isPrimitive() || this.foreign.containsKey(member);
 	}
 
 	/** Refuses a member that fills no property, if the class expects it to. */
@@ -140,6 +182,24 @@ final class MemberNames {
 	boolean needsNoMatch() {
 		return this.takesAny || (this.properties.isEmpty() && Stream.of(this.type.getDeclaredFields())
 			.allMatch((field) -> Modifier.isStatic(field.getModifiers())));
+	}
+
+	/** Whether all properties are primitive, and an object has only 0 and false. */
+	boolean hasOnlyZeros(Object object) {
+		if (this.readers.isEmpty()
+				|| !this.readers.stream().allMatch((reader) -> reader != null && reader.getType().isPrimitive())) {
+			return false;
+		}
+		List<Field> fields = new ArrayList<>();
+		ReflectionUtils.doWithFields(object.getClass(), fields::add, (field) -> field.getType().isPrimitive()
+				&& !ignores(field.getName()) && (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0);
+		return fields.stream()
+			.allMatch((field) -> field.trySetAccessible()
+					&& HiddenFields.isZero(field, ReflectionUtils.getField(field, object)));
+	}
+
+	String describe(int property) {
+		return this.type.getSimpleName() + "." + this.properties.get(property);
 	}
 
 	/** Names the class and its properties. Names from a payload may be confidential. */

@@ -1,13 +1,5 @@
 package io.gobridge.mqtt.route.json;
 
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.regex.Pattern;
-
-import io.gobridge.mqtt.route.payload.RefusedValueException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -26,16 +18,17 @@ import tools.jackson.databind.util.TokenBuffer;
  */
 final class MemberParser extends JsonParserDelegate {
 
-	private static final Pattern ZERO_FRACTION = Pattern.compile("\\d[_-]0");
-
 	private final DeserializationContext context;
 
-	private final MemberNames names;
+	final MemberNames names;
 
 	private final boolean[] filled;
 
 	/** The parser's context for the object, or {@code null} once it is buffered. */
 	private @Nullable TokenStreamContext object;
+
+	/** The members whose names are inexact, or {@code null} if there are none. */
+	private @Nullable InexactMembers inexact;
 
 	private int position;
 
@@ -66,12 +59,40 @@ final class MemberParser extends JsonParserDelegate {
 		return (parser instanceof MemberParser members) ? members.delegate : parser;
 	}
 
-	/** Ends the object, and returns whether it had members and none has matched. */
-	boolean end() {
+	/**
+	 * Refuses the object that has been read, if one of its fields has missed a member.
+	 */
+	void checkFields(Object object) {
+		if (this.inexact == null || this.context.getAttribute(PayloadJsonReader.Purpose.class) != null) {
+			return;
+		}
+		for (InexactMembers.Member member : this.inexact.all) {
+			if (member.property < 0) {
+				this.names.hidden.check(member, object, this::hasFilled, this.context);
+			}
+		}
+	}
+
+	private boolean hasFilled(String property) {
+		int index = this.names.properties.indexOf(property);
+		return index >= 0 && this.filled[index];
+	}
+
+	void end() {
 		if (this.object == null) {
 			RuleContext.endReplay(this.context);
 		}
+	}
+
+	/** Whether the object had members, and none has matched. */
+	boolean isUnmatched() {
 		return this.unused && !this.matched && !this.names.needsNoMatch();
+	}
+
+	/** Whether a member of the object has filled a property, or is ignored on purpose. */
+	boolean hasUsed(String member) {
+		return this.names.knows(member) || (this.inexact != null
+				&& this.inexact.all.stream().anyMatch((each) -> each.name.equals(member) && each.property >= 0));
 	}
 
 	/** Jackson gives no path to an error behind a value, such as the comma in 21,5. */
@@ -130,12 +151,14 @@ final class MemberParser extends JsonParserDelegate {
 		return true;
 	}
 
-	/** Whether a member may fill a property of another name. Records any other member. */
+	/**
+	 * Whether a member resembles a property or a hidden field. Records any other member.
+	 */
 	private boolean isInexact(String member) {
 		int property = this.names.exact(member, this.position++);
 		this.last = property;
 		if (property == MemberNames.UNKNOWN) {
-			if (!this.names.similar(member).isEmpty()
+			if ((!this.names.similar(member).isEmpty() || this.names.hidden.areNamedBy(member))
 					&& this.context.getAttribute(PayloadJsonReader.Purpose.class) != PayloadJsonReader.Purpose.ALIAS) {
 				return true;
 			}
@@ -156,48 +179,33 @@ final class MemberParser extends JsonParserDelegate {
 		JsonParser parser = this.delegate;
 		TokenBuffer rest = this.context.bufferForInputBuffering(parser);
 		rest.writeStartObject();
-		List<Map.Entry<String, TokenBuffer>> inexact = new ArrayList<>();
+		InexactMembers inexact = new InexactMembers(this.names, this.context);
 		for (; parser.hasToken(JsonToken.PROPERTY_NAME); parser.nextToken()) {
 			String member = parser.currentName();
 			TokenBuffer target = rest;
 			if (isInexact(member)) {
 				target = this.context.bufferForInputBuffering(parser);
-				inexact.add(Map.entry(member, target));
+				inexact.all.add(new InexactMembers.Member(member, target));
 				parser.nextToken();
 			}
 			target.copyCurrentStructure(parser);
 		}
-		Set<Integer> taken = new HashSet<>();
-		for (Map.Entry<String, TokenBuffer> member : inexact) {
-			rest.writeName(rename(member.getKey(), taken));
-			rest.append(member.getValue());
+		inexact.assign(this.filled, parser);
+		for (InexactMembers.Member member : inexact.all) {
+			if (member.property >= 0) {
+				fill(member.property);
+			}
+			else {
+				skip(member.name);
+			}
+			rest.writeName((member.property >= 0) ? this.names.properties.get(member.property) : member.name);
+			rest.append(member.value);
 		}
+		this.inexact = inexact;
 		rest.writeEndObject();
 		this.delegate = RuleContext.replay(rest, parser, this.context);
 		this.object = null;
 		this.delegate.nextToken();
-	}
-
-	private String rename(String member, Set<Integer> taken) {
-		List<Integer> unset = this.names.similar(member).stream().filter((index) -> !this.filled[index]).toList();
-		if (unset.isEmpty()) {
-			skip(member);
-			return member;
-		}
-		String property = this.names.properties.get(unset.get(0));
-		if (unset.size() > 1 || !taken.add(unset.get(0))) {
-			throw new RefusedValueException(((unset.size() > 1) ? "a member could fill several properties, such as '"
-					: "several members could fill the property '") + property
-					+ "'. Give it the publisher's exact name, with @JsonProperty");
-		}
-		if (ZERO_FRACTION.matcher(member).find() && !ZERO_FRACTION.matcher(property).find()) {
-			throw new RefusedValueException("a member would fill the property '" + property
-					+ "', but may have another number in its name, as pm1_0 has beside pm10. "
-					+ "Name it with @JsonProperty or @JsonIgnoreProperties");
-		}
-		this.matched = true;
-		RuleContext.findings(this.context).renamed = true;
-		return property;
 	}
 
 }

@@ -95,11 +95,13 @@ final class MemberRule extends DelegatingDeserializer {
 						? new MemberParser(parser, context, names) : null;
 		JsonParser source = (members != null) ? members : parser;
 		try {
-			if (members != null && merged == null && names.plain != null && names.plain.suits(context)) {
-				return names.plain.read(members, context);
+			Object object = (merged != null) ? super.deserialize(source, context, merged)
+					: (members != null && names.plain != null && names.plain.suits(context))
+							? names.plain.read(members, context) : this._delegatee.deserialize(source, context);
+			if (members != null) {
+				members.checkFields(object);
 			}
-			return (merged != null) ? super.deserialize(source, context, merged)
-					: this._delegatee.deserialize(source, context);
+			return object;
 		}
 		catch (StreamReadException ex) {
 			if (members != null) {
@@ -108,7 +110,10 @@ final class MemberRule extends DelegatingDeserializer {
 			throw ex;
 		}
 		finally {
-			RuleContext.findings(context).unmatched = (members != null && members.end()) ? names : null;
+			if (members != null) {
+				members.end();
+			}
+			RuleContext.findings(context).last = members;
 		}
 	}
 

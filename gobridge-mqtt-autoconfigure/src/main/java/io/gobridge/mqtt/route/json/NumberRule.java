@@ -115,7 +115,8 @@ final class NumberRule extends DelegatingDeserializer {
 		catch (InvalidFormatException | StreamReadException ex) {
 			if (this.kind == Kind.OCTETS && token == JsonToken.VALUE_STRING
 					&& !(ex instanceof UnexpectedEndOfInputException)) {
-				throw new RefusedValueException("text for bytes is not Base64. For another notation, declare a String");
+				throw RefusedValueException
+					.ofOtherKind("text for bytes is not Base64. For another notation, declare a String");
 			}
 			throw ex;
 		}

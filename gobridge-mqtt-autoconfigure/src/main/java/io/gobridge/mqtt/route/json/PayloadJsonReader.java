@@ -23,7 +23,9 @@ final class PayloadJsonReader {
 
 	private final String owner;
 
-	private final AtomicBoolean logged = new AtomicBoolean();
+	private final AtomicBoolean loggedUnmatched = new AtomicBoolean();
+
+	private final AtomicBoolean loggedUnreadable = new AtomicBoolean();
 
 	/**
 	 * Creates the reader.
@@ -38,35 +40,52 @@ final class PayloadJsonReader {
 
 	/** Returns the value, which may be {@link Reinterpreted}. */
 	@Nullable Object read(byte[] payload) {
-		Object value = this.jackson.readValue(payload);
+		Object value = read(this.jackson, payload);
 		if (!(value instanceof RuleContext.Findings found)) {
 			return value;
 		}
-		if (found.unmatched != null && !this.logged.get() && this.logged.compareAndSet(false, true)) {
+		MemberNames unmatched = found.unmatched();
+		if (unmatched != null && !this.loggedUnmatched.get() && this.loggedUnmatched.compareAndSet(false, true)) {
 			logger.warn(
 					"{} got an object of which no member matches a property: there are {}. It is handled as a "
 							+ "partial update, and this is logged once",
-					LogText.escaped(this.owner), found.unmatched.describe());
+					LogText.escaped(this.owner), unmatched.describe());
 		}
-		return (found.value == null || !(found.retimed || found.renamed)) ? found.value
-				: new Reinterpreted(found.value, () -> found.retimed ? read(payload, Purpose.KEY) : found.value,
-						() -> found.renamed ? readAlias(payload) : null);
+		if (found.unreadable != null && this.loggedUnreadable.compareAndSet(false, true)) {
+			logger.warn(
+					"{} has left out a member whose name resembles {}, which cannot read its value. To refuse such "
+							+ "a message, name the member with @JsonAlias. This is logged once",
+					LogText.escaped(this.owner), found.unreadable);
+		}
+		Object read = found.value;
+		boolean otherKey = found.retimed || found.sameLetters;
+		boolean renamed = found.renamed || found.sameLetters;
+		return (read == null || !(otherKey || renamed)) ? read
+				: new Reinterpreted(read, () -> otherKey ? read(payload, Purpose.KEY, read) : read,
+						() -> renamed ? read(payload, Purpose.ALIAS, null) : null);
 	}
 
-	private @Nullable Object readAlias(byte[] payload) {
+	/** No key was stored from a reading that fails, so any other value will do. */
+	private @Nullable Object read(byte[] payload, Purpose purpose, @Nullable Object otherwise) {
+		ObjectReader reader = this.jackson.withAttribute(Purpose.class, purpose);
 		try {
-			return read(payload, Purpose.ALIAS);
+			Object value = read(
+					this.adjustsOffsets ? reader.with(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE) : reader,
+					payload);
+			return (value instanceof RuleContext.Findings found) ? found.value : value;
 		}
 		catch (JacksonException | RefusedValueException ex) {
-			return null;
+			return otherwise;
 		}
 	}
 
-	private @Nullable Object read(byte[] payload, Purpose purpose) {
-		ObjectReader reader = this.jackson.withAttribute(Purpose.class, purpose);
-		Object value = (this.adjustsOffsets ? reader.with(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE) : reader)
-			.readValue(payload);
-		return (value instanceof RuleContext.Findings found) ? found.value : value;
+	private static @Nullable Object read(ObjectReader reader, byte[] payload) {
+		try {
+			return reader.readValue(payload);
+		}
+		catch (RuleContext.NeedsTrials ex) {
+			return reader.withAttribute(InexactMembers.TRIALS, true).readValue(payload);
+		}
 	}
 
 	/**

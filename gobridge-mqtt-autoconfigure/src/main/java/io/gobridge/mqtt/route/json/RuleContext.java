@@ -10,6 +10,7 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.TokenStreamFactory;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.InjectableValues;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ValueDeserializer;
@@ -63,6 +64,11 @@ final class RuleContext extends DeserializationContextExt {
 		return parser;
 	}
 
+	/** The number of replays that are open, one within the other. */
+	static int replays(DeserializationContext context) {
+		return (context instanceof RuleContext rules && rules.replaced != null) ? rules.replaced.size() : 0;
+	}
+
 	static void endReplay(DeserializationContext context) {
 		if (context instanceof RuleContext rules && rules.replaced != null) {
 			rules._parser = rules.replaced.pop();
@@ -74,11 +80,36 @@ final class RuleContext extends DeserializationContextExt {
 	public @Nullable Object readRootValue(JsonParser parser, JavaType type, ValueDeserializer<Object> deserializer,
 			@Nullable Object valueToUpdate) {
 		Findings found = this.findings;
-		found.value = super.readRootValue(parser, type, deserializer, valueToUpdate);
+		try {
+			found.value = super.readRootValue(parser, type, deserializer, valueToUpdate);
+		}
+		catch (RuntimeException ex) {
+			throw (found.renamed && getAttribute(InexactMembers.TRIALS) == null) ? new NeedsTrials() : ex;
+		}
 		if (parser.nextToken() != null) {
 			throw new RefusedValueException("it has more than one document. Send each in its own message, or an array");
 		}
-		return (found.retimed || found.renamed || found.unmatched != null) ? found : found.value;
+		MemberNames unmatched = found.unmatched();
+		// Without that feature, the application reads what is missing as 0 or false.
+		if (unmatched != null && found.value != null && deserializer instanceof MemberRule
+				&& isEnabled(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+				&& unmatched.hasOnlyZeros(found.value)) {
+			throw new RefusedValueException(
+					"no member matches " + unmatched.describe() + ", so each would be 0 or false. "
+							+ "To handle such an object, declare Boolean, Integer or Double, and check for null");
+		}
+		return (found.retimed || found.renamed || found.sameLetters || unmatched != null) ? found : found.value;
+	}
+
+	/** A payload with inexact names has failed, so their values have to be tried. */
+	static final class NeedsTrials extends RuntimeException {
+
+		private static final long serialVersionUID = 1L;
+
+		NeedsTrials() {
+			super(null, null, false, false);
+		}
+
 	}
 
 	/** What the rules have found in one payload. */
@@ -89,11 +120,24 @@ final class RuleContext extends DeserializationContextExt {
 		/** Whether Jackson alone may have read a time differently. */
 		boolean retimed;
 
-		/** Whether a member has filled a property of another name. */
+		/** Whether a member has the words of a property, in another spelling. */
 		boolean renamed;
 
+		/**
+		 * Whether a member has only a property's letters. Stored keys count it as filled.
+		 */
+		boolean sameLetters;
+
+		/** A property that could not read the member with its words. */
+		@Nullable String unreadable;
+
+		/** The members of the object that was read last. */
+		@Nullable MemberParser last;
+
 		/** The type of the object that was read last, if none of its members matched. */
-		@Nullable MemberNames unmatched;
+		@Nullable MemberNames unmatched() {
+			return (this.last != null && this.last.isUnmatched()) ? this.last.names : null;
+		}
 
 	}
 

@@ -17,6 +17,7 @@ import io.gobridge.mqtt.route.payload.TimeRules;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.Base64Variants;
 import tools.jackson.core.JsonParser;
+import tools.jackson.core.TreeNode;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DatabindException;
 import tools.jackson.databind.DeserializationConfig;
@@ -136,17 +137,22 @@ final class ValueRules extends ValueDeserializerModifier {
 	public ValueDeserializer<?> modifyArrayDeserializer(DeserializationConfig config, ArrayType type,
 			BeanDescription.Supplier description, ValueDeserializer<?> deserializer) {
 		return (type.getContentType().isPrimitive() && isJacksons(deserializer))
-				? numbers(type.getRawClass(), deserializer) : list(config, deserializer);
+				? numbers(type.getRawClass(), deserializer) : list(config, type, deserializer);
 	}
 
 	@Override
 	public ValueDeserializer<?> modifyCollectionDeserializer(DeserializationConfig config, CollectionType type,
 			BeanDescription.Supplier description, ValueDeserializer<?> deserializer) {
-		return list(config, deserializer);
+		return list(config, type, deserializer);
 	}
 
-	private ValueDeserializer<?> list(DeserializationConfig config, ValueDeserializer<?> deserializer) {
-		return (isJacksons(deserializer) && !config.isEnabled(DeserializationFeature.ACCEPT_SINGLE_VALUE_AS_ARRAY)
+	private ValueDeserializer<?> list(DeserializationConfig config, JavaType type, ValueDeserializer<?> deserializer) {
+		// A map or a tree would read any envelope as an element.
+		JavaType element = type.getContentType();
+		boolean readsAny = element.isMapLikeType() || element.isJavaLangObject()
+				|| element.isTypeOrSubTypeOf(TreeNode.class);
+		return (isJacksons(deserializer) && !readsAny
+				&& !config.isEnabled(DeserializationFeature.ACCEPT_SINGLE_VALUE_AS_ARRAY)
 				&& !this.configured.test("deserialization.accept-single-value-as-array")) ? new ListRule(deserializer)
 						: deserializer;
 	}

@@ -153,7 +153,7 @@ final class BareValues {
 		boolean jackson = json != null && (time || TemporalAmount.class.isAssignableFrom(this.type))
 				&& NUMBER.matcher(text).matches();
 		Object value = (jackson || (time && this.type != Instant.class)) ? null
-				: standard(time ? TimeRules.withT(text) : text);
+				: standard(time ? TimeRules.withT(text) : text, json != null && this.type.isEnum());
 		if (value != null) {
 			return value;
 		}
@@ -200,14 +200,18 @@ final class BareValues {
 		return value;
 	}
 
-	private @Nullable Object standard(String text) {
+	/**
+	 * Converts text with the conversion service.
+	 * @param jacksonDecides whether a refusal is left to Jackson, which knows aliases
+	 */
+	private @Nullable Object standard(String text, boolean jacksonDecides) {
 		try {
 			return (this.service instanceof RouteConversionService route) ? route.convertBare(text, this.target)
 					: this.service.convert(text, STRING, this.target);
 		}
 		catch (ConversionException ex) {
 			String refusal = RefusedValueException.explain(ex);
-			if (refusal != null) {
+			if (refusal != null && !jacksonDecides) {
 				throw this.payload.failure(refusal, null);
 			}
 			return null;

@@ -90,11 +90,29 @@ public final class TextRules {
 		catch (ConversionException ex) {
 			throw TimeRules.isNumber(name) ? ambiguousPosition(type) : ex;
 		}
-		if (value instanceof Enum<?> constant && !constant.name().equals(name) && Stream.of(type.getEnumConstants())
-			.anyMatch((other) -> other != value && ((Enum<?>) other).name().equalsIgnoreCase(name))) {
-			throw ambiguousConstant(type);
+		if (value instanceof Enum<?> constant && !constant.name().equals(name)) {
+			if (Stream.of(type.getEnumConstants())
+				.anyMatch((other) -> other != value && ((Enum<?>) other).name().equalsIgnoreCase(name))) {
+				throw ambiguousConstant(type);
+			}
+			if (caseIsMeaningful(name, constant.name())) {
+				throw ambiguousUnit(type);
+			}
 		}
 		return value;
+	}
+
+	/**
+	 * Whether a word may be another unit than a constant that differs in letter case, as
+	 * mW is beside MW, and S beside s.
+	 */
+	public static boolean caseIsMeaningful(String word, String constant) {
+		return isMilli(word) || isMilli(constant)
+				|| (constant.length() == 1 && Character.isLowerCase(constant.charAt(0)));
+	}
+
+	private static boolean isMilli(String name) {
+		return name.length() > 1 && name.charAt(0) == 'm' && Character.isUpperCase(name.charAt(1));
 	}
 
 	/** Refuses text that is only read as a number by dropping characters. */
@@ -122,13 +140,14 @@ public final class TextRules {
 	/** Refuses a whole number other than 0 and 1 for a boolean. */
 	public static void checkBoolean(String text) {
 		if (!text.equals("0") && !text.equals("1") && INTEGER.matcher(text).matches()) {
-			throw new RefusedValueException("a number other than 0 and 1 is neither true nor false. Declare an int");
+			throw RefusedValueException
+				.ofOtherKind("a number other than 0 and 1 is neither true nor false. Declare an int");
 		}
 	}
 
 	/** The refusal of a number for an enum that has no codes. */
 	public static RefusedValueException ambiguousPosition(Class<?> type) {
-		return new RefusedValueException("a number could stand for any constant of " + type.getSimpleName()
+		return RefusedValueException.ofOtherKind("a number could stand for any constant of " + type.getSimpleName()
 				+ ". For JSON, declare their codes with @JsonValue, or ask for positions with @JsonFormat(shape = NUMBER). "
 				+ "For other text, add a Converter bean");
 	}
@@ -140,6 +159,13 @@ public final class TextRules {
 			throw new RefusedValueException("a number is out of range for its type. Declare a BigDecimal");
 		}
 		return value;
+	}
+
+	/** The refusal of text whose letter case may make it another unit. */
+	public static RefusedValueException ambiguousUnit(Class<?> type) {
+		return new RefusedValueException("a value differs from a constant of " + type.getSimpleName()
+				+ " in a letter case that can change a unit, as in mW and MW. Add a constant with that spelling, or map "
+				+ "it with @JsonAlias, or with a Converter bean outside the payload");
 	}
 
 	/** The refusal of text that matches several constants if case is ignored. */

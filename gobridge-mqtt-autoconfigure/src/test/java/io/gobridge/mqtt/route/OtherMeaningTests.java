@@ -1,0 +1,152 @@
+package io.gobridge.mqtt.route;
+
+import java.time.Duration;
+import java.util.Date;
+import java.util.List;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.google.gson.annotations.SerializedName;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+
+/** Tests members whose names resemble a property's, but which mean something else. */
+@ExtendWith(OutputCaptureExtension.class)
+class OtherMeaningTests {
+
+	@AutoClose
+	private static final PayloadApplication APPLICATION = new PayloadApplication(List.of());
+
+	@ParameterizedTest
+	@CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+			{'POWER':'ON','voltage':230}             |
+			{'Voltage':230,'POWER':{'state':'ON'}}   |
+			{'Power':[1,2],'Voltage':'230'}          |
+			{'POWER':'ON','Power':5,'voltage':230}   | 5.0
+			{'Power':'21.5','POWER':'ON','voltage':230} | 21.5
+			{'power_':5,'voltage':230}               |
+			{'power-':5,'voltage':230}               |
+			{'power-':5,'Power':7,'voltage':230}     | 7.0
+			""")
+	void aMemberOfAnotherMeaningIsLeftOut(String json, Double power) {
+		for (Class<?> type : List.of(Plug.class, PlugBean.class, MixedPlug.class)) {
+			Ways.anywhere(APPLICATION, type, json)
+				.allSatisfy((plug) -> assertThat(plug).extracting("power", "voltage").containsExactly(power, 230.0));
+		}
+	}
+
+	@Test
+	void eachElementOfAListIsJudgedAlone() {
+		Ways.anywhere(APPLICATION, Plug[].class, "[{'Power':5},{'Power':'ON'},{'Power':7}]")
+			.allSatisfy((plugs) -> assertThat((Plug[]) plugs).extracting("power").containsExactly(5.0, null, 7.0));
+	}
+
+	@Test
+	void aNumberIsNoSwitchAndAnObjectNoList() {
+		Ways.anywhere(APPLICATION, Device.class, "{'Relay':230,'Mode':2,'Plugs':{'count':2},'Level':1}")
+			.allSatisfy((device) -> assertThat(device).isEqualTo(new Device(null, null, null, 1, null)));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "{'Level':21.9}", "{'Level':4294967296}", "{'Time':'2026-07-01T07:17:52'}" })
+	void aValueOfTheRightKindIsNotLost(String json) {
+		Ways.anywhere(APPLICATION, Device.class, json).areRefused("Declare a");
+	}
+
+	@ParameterizedTest
+	@ValueSource(classes = { Primitive.class, PrimitiveBean.class, Aliased.class, NamedByGson.class })
+	void aPropertyThatNeedsTheMemberRefusesIt(Class<?> type) {
+		Ways.atRoot(APPLICATION, type, "{'POWER':'ON'}").areRefused("not a valid");
+	}
+
+	@Test
+	void aPrimitiveTakesTheMemberThatFits() {
+		Ways.anywhere(APPLICATION, Primitive.class, "{'POWER':'ON','Power':5}")
+			.allSatisfy((plug) -> assertThat(plug).isEqualTo(new Primitive(5)));
+	}
+
+	@Test
+	void aMemberThatIsLeftOutIsLoggedOnce(CapturedOutput output) {
+		TestDelivery plug = TestDelivery.of("dev/7/state", "{\"POWER\":\"s3cret\",\"voltage\":230}");
+		assertThat(PayloadShapeTests.warnings(output, () -> APPLICATION.readAll(Plug.class, plug, plug)))
+			.singleElement()
+			.asString()
+			.contains("Plug.power", "@JsonAlias")
+			.doesNotContain("s3cret");
+	}
+
+	@Test
+	void separatorsCountInsideANumber() {
+		Ways.anywhere(APPLICATION, Air.class, "{'pm10':9,'pm2_5':4,'channel_2':1,'L1_volts':230}")
+			.allSatisfy((air) -> assertThat(air).isEqualTo(new Air(null, 4, null, 1, 230)));
+		Ways.anywhere(APPLICATION, Air.class, "{'ch1_1':3}").areRefused("'ch11'", "@JsonProperty");
+	}
+
+	@Test
+	void deepNestingDoesNotMultiplyTheWork() {
+		String json = "{'Next':".repeat(28) + "{'Power':'ON'}" + "}".repeat(28);
+		Object chain = assertTimeoutPreemptively(Duration.ofMinutes(1), () -> APPLICATION.convert(Chain.class, json));
+		assertThat(((Chain) chain).next()).isNotNull();
+	}
+
+	record Plug(Double power, Double voltage) {
+	}
+
+	static class PlugBean {
+
+		public Double power;
+
+		public Double voltage;
+
+	}
+
+	/** Has a constructor parameter and a field, so it needs Jackson's own loop. */
+	static class MixedPlug {
+
+		final Double power;
+
+		public Double voltage;
+
+		@JsonCreator
+		MixedPlug(@JsonProperty("power") Double power) {
+			this.power = power;
+		}
+
+	}
+
+	record Device(Boolean relay, Carrier.Power mode, List<Plug> plugs, Integer level, Date time) {
+	}
+
+	record Primitive(double power) {
+	}
+
+	static class PrimitiveBean {
+
+		public double power;
+
+	}
+
+	record Aliased(@JsonAlias("POWER") Double power) {
+	}
+
+	record NamedByGson(@SerializedName("POWER") Double power) {
+	}
+
+	record Air(@JsonProperty("pm1_0") Integer pm1, Integer pm25, Integer ch11, Integer channel2, Integer l1Volts) {
+	}
+
+	record Chain(Chain next, Double power) {
+	}
+
+}
