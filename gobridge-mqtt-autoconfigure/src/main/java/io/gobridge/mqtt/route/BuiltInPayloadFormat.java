@@ -21,11 +21,11 @@ public interface BuiltInPayloadFormat extends PayloadFormat {
 	Decoder decoder(Type type, String owner);
 
 	/**
-	 * Looks for a deserializer of another library that a type names, and Jackson ignores.
+	 * Looks for a part of a type that Jackson would misread, whatever the payload.
 	 * @param type the type to read, without type variables
 	 * @return the cause and its remedy, or {@code null} if there is none
 	 */
-	@Nullable String findIgnoredDeserializer(Type type);
+	@Nullable String explainUnreadable(Type type);
 
 	/**
 	 * Whether a payload is well-formed, but as a whole of another kind than its type

@@ -156,9 +156,11 @@ record PayloadArguments(HandlerMethodSettings settings, boolean beanValidation, 
 			HandlerArgument.OfDelivery converted = (delivery) -> convert(conversion, delivery, null);
 			return (format == null) ? ofSharedContent(converted) : ofContent(converted);
 		}
-		String ignored = jackson.findIgnoredDeserializer(target.type());
-		if (ignored != null) {
-			throw new InvalidHandlerException(ignored, "Name a deserializer of Jackson 3, or add the converter.");
+		BuiltInPayloadFormat cbor = ContentTypes.isCbor(this.route.contentType()) ? jackson.cbor() : null;
+		String unreadable = Objects.requireNonNullElse(cbor, jackson).explainUnreadable(target.type());
+		// A Converter bean gets the text that Jackson cannot read.
+		if (unreadable != null && (cbor != null || !conversion.hasOwnConverter())) {
+			throw new InvalidHandlerException(unreadable, "Or take a String or byte[], and read it yourself.");
 		}
 		Jackson argument = new Jackson(conversion);
 		return this.route.changesNothing() ? argument : argument::resolve;

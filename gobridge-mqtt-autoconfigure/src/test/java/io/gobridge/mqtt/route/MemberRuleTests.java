@@ -370,7 +370,7 @@ class MemberRuleTests {
 	}
 
 	record Jackson2Deserialized(@com.fasterxml.jackson.databind.annotation.JsonDeserialize(
-			using = com.fasterxml.jackson.databind.deser.std.StringDeserializer.class) String room) {
+			using = com.fasterxml.jackson.databind.deser.std.NullifyingDeserializer.class) String room) {
 	}
 
 	record GsonAdapted(@JsonAdapter(Tenths.class) Double celsius) {

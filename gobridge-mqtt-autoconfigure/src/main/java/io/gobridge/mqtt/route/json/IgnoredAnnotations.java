@@ -8,17 +8,17 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
-import io.gobridge.mqtt.route.payload.RefusedValueException;
 import io.gobridge.mqtt.runtime.LogText;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.BeanDescription;
-import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.JavaType;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
 
 import org.springframework.beans.BeanUtils;
@@ -35,20 +35,31 @@ final class IgnoredAnnotations {
 	private static final Logger logger = LoggerFactory.getLogger(IgnoredAnnotations.class);
 
 	/**
-	 * The name of each library, by the package of its annotations.
+	 * The name of each library, by the name or package of its annotations.
 	 * {@code com.fasterxml.jackson.annotation} is not listed, since Jackson 3 uses it
 	 * too.
 	 */
 	private static final Map<String, String> LIBRARIES = Map.of("com.fasterxml.jackson.databind.annotation",
 			"Jackson 2", "com.google.gson.annotations", "Gson", "com.alibaba.fastjson.annotation", "fastjson",
-			"com.alibaba.fastjson2.annotation", "fastjson 2");
+			"com.alibaba.fastjson2.annotation", "fastjson 2", "jakarta.json.bind.annotation", "JSON-B",
+			"kotlinx.serialization.SerialName", "kotlinx.serialization", "kotlinx.serialization.json.JsonNames",
+			"kotlinx.serialization");
 
 	/** The attributes that name a deserializer, as "Annotation.attribute". */
 	private static final Pattern DESERIALIZER = Pattern.compile(
-			"JsonDeserialize\\.(using|\\w+Using|converter|contentConverter)|JsonAdapter\\.value|JSON\\w+\\.deserialize(r|Using)");
+			"JsonDeserialize\\.(using|\\w+Using|converter|contentConverter)|JsonAdapter\\.value|JSON\\w+\\.deserialize(r|Using)"
+					+ "|JsonbType(Adapter|Deserializer)\\.value");
+
+	/** The attributes that name a class which Jackson 2 creates instead. */
+	private static final Pattern BUILDER = Pattern.compile("JsonDeserialize\\.(builder|as)");
+
+	/** The deserializers that Jackson 2 has for the JDK's types. */
+	private static final Pattern STANDARD = Pattern
+		.compile("com\\.fasterxml\\.jackson\\.(datatype\\.jsr310\\.deser|databind\\.deser\\.std)\\..+");
 
 	/** The attributes that name a member. */
-	private static final Pattern NAME = Pattern.compile("SerializedName\\.\\w+|JSONField\\.(name|alternateNames)");
+	private static final Pattern NAME = Pattern.compile(
+			"SerializedName\\.\\w+|JSONField\\.(name|alternateNames)|(JsonbProperty|SerialName)\\.value|JsonNames\\.names");
 
 	/** Cached, since thousands of routes may share a type. */
 	private static final ClassValue<List<Ignored>> IGNORED = new ClassValue<>() {
@@ -71,28 +82,50 @@ final class IgnoredAnnotations {
 		return all.isEmpty() ? null : "Jackson 3 ignores " + LogText.some(all);
 	}
 
-	static boolean hasDeserializer(Class<?> type) {
-		return IGNORED.get(type).stream().anyMatch((ignored) -> !ignored.values(DESERIALIZER).isEmpty());
+	/** Whether a class names a deserializer or a builder of another library. */
+	static boolean changeReading(Class<?> type) {
+		return IGNORED.get(type)
+			.stream()
+			.anyMatch((ignored) -> !ignored.values(DESERIALIZER).isEmpty() || !ignored.values(BUILDER).isEmpty());
 	}
 
-	/** Refuses a class that Jackson would read without a deserializer that it names. */
-	static void checkDeserializers(DeserializationConfig config, BeanDescription bean) {
+	/**
+	 * Returns the refusal of a class that Jackson would read without a deserializer that
+	 * it names.
+	 * @param affected whether a property needs the deserializer that it names
+	 */
+	static @Nullable String explainDeserializer(BeanDescription bean, Predicate<BeanPropertyDefinition> affected) {
 		for (Ignored ignored : IGNORED.get(bean.getBeanClass())) {
 			if (!ignored.values(DESERIALIZER).isEmpty() && (ignored.member == null || bean.findProperties()
 				.stream()
-				.anyMatch((property) -> ignored.isOn(property) && property.getPrimaryMember() != null
-						&& config.getAnnotationIntrospector()
-							.findDeserializer(config, property.getPrimaryMember()) == null))) {
-				throw new RefusedValueException("Jackson 3 ignores the deserializer of " + ignored + ". " + REMEDY);
+				.anyMatch((property) -> ignored.isOn(property) && !ignored.isStandardFor(property.getPrimaryType())
+						&& affected.test(property)))) {
+				return "Jackson 3 ignores the deserializer of " + ignored + ". " + REMEDY;
 			}
 		}
+		return null;
+	}
+
+	/** Returns the refusal of a class that Jackson cannot fill, if Jackson 2 could. */
+	static @Nullable String explainBuilder(Class<?> type) {
+		for (Ignored ignored : IGNORED.get(type)) {
+			if (ignored.member == null && !ignored.values(BUILDER).isEmpty()) {
+				return "Jackson 3 cannot create " + type.getSimpleName() + ", since it ignores " + ignored
+						+ ". For Lombok's @Jacksonized, add 'lombok.jacksonized.jacksonVersion += 3' to lombok.config. "
+						+ REMEDY;
+			}
+		}
+		return null;
 	}
 
 	/** Returns the annotation that names a member of a class, by that name. */
 	static Map<String, String> memberNames(BeanDescription bean) {
 		Map<String, String> names = new HashMap<>();
 		for (Ignored ignored : IGNORED.get(bean.getBeanClass())) {
-			ignored.values(NAME).forEach((name) -> names.put(name.toString(), ignored.toString()));
+			// On a class, @SerialName is a type id.
+			if (ignored.member != null) {
+				ignored.values(NAME).forEach((name) -> names.put(name.toString(), ignored.toString()));
+			}
 			for (Object strategy : ignored.values(Pattern.compile("JsonNaming\\.value"))) {
 				Method translate = ClassUtils.getMethodIfAvailable((Class<?>) strategy, "translate", String.class);
 				if (translate != null && translate.trySetAccessible()) {
@@ -116,7 +149,9 @@ final class IgnoredAnnotations {
 		try {
 			inspect(type, type, null, found);
 			Stream.of(type.getDeclaredFields()).forEach((field) -> inspect(field, type, field.getName(), found));
-			Stream.of(type.getDeclaredMethods()).forEach((method) -> inspect(method, type, method.getName(), found));
+			// Kotlin puts the annotations of a property on a method with this suffix.
+			Stream.of(type.getDeclaredMethods())
+				.forEach((method) -> inspect(method, type, method.getName().replace("$annotations", ""), found));
 			Stream.<Executable[]>of(type.getDeclaredMethods(), type.getDeclaredConstructors())
 				.flatMap(Stream::of)
 				.flatMap((executable) -> Stream.of(executable.getParameters()))
@@ -136,11 +171,15 @@ final class IgnoredAnnotations {
 		for (Annotation annotation : annotations.values()) {
 			Class<?> type = annotation.annotationType();
 			// A class that is used with both versions has Jackson 3's equivalent too.
-			if (LIBRARIES.containsKey(type.getPackageName())
+			if (libraryOf(type) != null
 					&& !annotations.containsKey("tools.jackson.databind.annotation." + type.getSimpleName())) {
 				found.add(new Ignored(annotation, owner, member));
 			}
 		}
+	}
+
+	private static @Nullable String libraryOf(Class<?> annotation) {
+		return LIBRARIES.getOrDefault(annotation.getName(), LIBRARIES.get(annotation.getPackageName()));
 	}
 
 	private static void collect(AnnotatedElement element, Map<String, Annotation> annotations) {
@@ -171,6 +210,20 @@ final class IgnoredAnnotations {
 			return values;
 		}
 
+		/** Whether Jackson 3 does by itself what each named deserializer would do. */
+		boolean isStandardFor(JavaType type) {
+			return values(DESERIALIZER).stream()
+				.allMatch((value) -> value instanceof Class<?> named && STANDARD.matcher(named.getName()).matches()
+						&& reads(named.getSimpleName(), type, "Deserializer"));
+		}
+
+		private static boolean reads(String deserializer, @Nullable JavaType type, String suffix) {
+			return type != null
+					&& (deserializer.replaceFirst("^Sql", "").equals(type.getRawClass().getSimpleName() + suffix)
+							|| reads(deserializer, type.getContentType(), suffix)
+							|| reads(deserializer, type.getKeyType(), "KeyDeserializer"));
+		}
+
 		boolean isOn(BeanPropertyDefinition property) {
 			return Stream.of("", "set", "get")
 				.anyMatch((prefix) -> (prefix + property.getInternalName()).equalsIgnoreCase(this.member));
@@ -179,8 +232,8 @@ final class IgnoredAnnotations {
 		@Override
 		public String toString() {
 			Class<?> type = this.annotation.annotationType();
-			return LIBRARIES.get(type.getPackageName()) + "'s @" + type.getSimpleName() + " on "
-					+ this.owner.getSimpleName() + ((this.member != null) ? "." + this.member : "");
+			return libraryOf(type) + "'s @" + type.getSimpleName() + " on " + this.owner.getSimpleName()
+					+ ((this.member != null) ? "." + this.member : "");
 		}
 
 	}

@@ -1,9 +1,6 @@
 package io.gobridge.mqtt.route.json;
 
 import java.lang.reflect.Type;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Set;
 import java.util.function.Predicate;
 
 import io.gobridge.mqtt.route.BuiltInPayloadFormat;
@@ -13,9 +10,9 @@ import io.gobridge.mqtt.route.payload.RouteContent;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DatabindException;
-import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.exc.InvalidTypeIdException;
 
 import org.springframework.util.function.SingletonSupplier;
@@ -29,10 +26,13 @@ abstract class JacksonPayloadFormat implements BuiltInPayloadFormat {
 
 	private final SingletonSupplier<ObjectMapper> withRules;
 
+	private final UnreadableTypes unreadable;
+
 	JacksonPayloadFormat(ObjectMapper mapper, Predicate<String> configured) {
 		this.mapper = mapper;
 		this.properties = new DeclaredProperties(mapper);
 		this.withRules = SingletonSupplier.of(() -> ValueRules.addTo(mapper, configured));
+		this.unreadable = new UnreadableTypes(this.withRules::obtain);
 	}
 
 	@Override
@@ -54,25 +54,8 @@ abstract class JacksonPayloadFormat implements BuiltInPayloadFormat {
 	abstract @Nullable Object read(PayloadJsonReader reader, byte[] payload);
 
 	@Override
-	public @Nullable String findIgnoredDeserializer(Type type) {
-		Set<Class<?>> classes = PayloadClasses.of(type);
-		if (classes.stream().noneMatch(IgnoredAnnotations::hasDeserializer)) {
-			return null;
-		}
-		// Only Jackson knows which classes it reads as beans. It builds subtypes on
-		// demand.
-		List<Type> roots = new ArrayList<>(List.of(type));
-		classes.stream()
-			.filter((each) -> classes.stream().anyMatch((base) -> base != each && base.isAssignableFrom(each)))
-			.forEach(roots::add);
-		try {
-			DeserializationContext context = this.withRules.obtain()._deserializationContext();
-			roots.forEach((root) -> context.findRootValueDeserializer(this.mapper.constructType(root)));
-			return null;
-		}
-		catch (JacksonException | RefusedValueException ex) {
-			return RefusedValueException.explain(ex);
-		}
+	public @Nullable String explainUnreadable(Type type) {
+		return this.unreadable.explain(type);
 	}
 
 	@Override
@@ -83,7 +66,8 @@ abstract class JacksonPayloadFormat implements BuiltInPayloadFormat {
 	@Override
 	public boolean hasOtherShape(@Nullable Exception failure) {
 		return failure instanceof DatabindException mismatch && mismatch.getPath().isEmpty()
-				&& !(failure instanceof InvalidTypeIdException) && RefusedValueException.explain(failure) == null;
+				&& !(failure instanceof InvalidTypeIdException)
+				&& (failure instanceof InvalidDefinitionException || RefusedValueException.explain(failure) == null);
 	}
 
 }

@@ -27,6 +27,7 @@ import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.exc.UnrecognizedPropertyException;
 import tools.jackson.databind.exc.ValueInstantiationException;
 
+import org.springframework.beans.BeanUtils;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.util.ClassUtils;
@@ -124,8 +125,10 @@ final class JsonFailures {
 
 	private static @Nullable String mismatch(MismatchedInputException failure) {
 		Class<?> type = failure.getTargetType();
-		if (failure instanceof InvalidTypeIdException) {
-			return "its type id is missing or unknown";
+		if (failure instanceof InvalidTypeIdException id) {
+			return (id.getTypeId() == null && failure.getCurrentToken() == JsonToken.VALUE_STRING)
+					? misfit(JsonToken.VALUE_STRING, id.getBaseType().getRawClass())
+					: "its type id is missing or unknown";
 		}
 		if (failure instanceof UnrecognizedPropertyException) {
 			return "it has a property that the type does not have. To skip it, set spring.jackson.deserialization.fail-on-unknown-properties=false";
@@ -150,10 +153,21 @@ final class JsonFailures {
 		if (TemporalAccessor.class.isAssignableFrom(type) || Date.class.isAssignableFrom(type)) {
 			return NOT_A_TIMESTAMP;
 		}
-		return Objects.requireNonNullElse(ForeignTrees.explain(type),
-				((token == JsonToken.START_ARRAY) ? "an array"
-						: (token == JsonToken.START_OBJECT) ? "an object" : "a value") + " is not a valid "
-						+ type.getSimpleName() + ". Declare the type that the publisher sends");
+		return Objects.requireNonNullElse(ForeignTrees.explain(type), misfit(token, type));
+	}
+
+	private static String misfit(@Nullable JsonToken token, Class<?> type) {
+		String sent = switch (token) {
+			case START_ARRAY -> "an array";
+			case START_OBJECT -> "an object";
+			case VALUE_STRING -> "a string";
+			case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> "a number";
+			case VALUE_TRUE, VALUE_FALSE -> "a boolean";
+			case null, default -> "a value";
+		};
+		return sent + " is not a valid " + type.getSimpleName() + ". Declare the type that the publisher sends"
+				+ ((token == JsonToken.VALUE_STRING && !BeanUtils.isSimpleValueType(type) && type != byte[].class)
+						? ". If the string holds JSON, the publisher has encoded it twice" : "");
 	}
 
 	private static String missingPrimitive(Class<?> primitive) {

@@ -32,6 +32,12 @@ final class PayloadClasses {
 		return classes.found;
 	}
 
+	/** Whether a class is a message of Protocol Buffers, which is no dependency. */
+	static boolean isProtobuf(Class<?> type) {
+		return type.getSuperclass() != null && (type.getName().equals("com.google.protobuf.AbstractMessageLite")
+				|| isProtobuf(type.getSuperclass()));
+	}
+
 	private void add(Type type) {
 		if (type instanceof ParameterizedType generic) {
 			add(generic.getRawType());
@@ -47,7 +53,8 @@ final class PayloadClasses {
 			if (raw.isArray()) {
 				add(raw.getComponentType());
 			}
-			else if (!raw.getPackageName().startsWith("java.") && this.found.add(raw) && !raw.isEnum()) {
+			else if (!raw.getPackageName().startsWith("java.") && this.found.add(raw) && !raw.isEnum()
+					&& !isProtobuf(raw)) {
 				addParts(raw);
 			}
 		}

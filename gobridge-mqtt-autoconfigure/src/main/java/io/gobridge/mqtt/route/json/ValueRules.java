@@ -91,7 +91,7 @@ final class ValueRules extends ValueDeserializerModifier {
 			.build();
 	}
 
-	private static boolean isJacksons(Object deserializer) {
+	static boolean isJacksons(Object deserializer) {
 		return deserializer.getClass().getName().startsWith("tools.jackson.databind.");
 	}
 
@@ -99,8 +99,11 @@ final class ValueRules extends ValueDeserializerModifier {
 	public ValueDeserializer<?> modifyDeserializer(DeserializationConfig config, BeanDescription.Supplier description,
 			ValueDeserializer<?> deserializer) {
 		Class<?> type = description.getBeanClass();
+		ValueDeserializer<?> refusing = UnreadableTypes.refusing(this.mapper, description, deserializer);
+		if (refusing != null) {
+			return refusing;
+		}
 		if (deserializer instanceof BeanDeserializerBase bean) {
-			IgnoredAnnotations.checkDeserializers(config, description.get());
 			return MemberRule.around(bean, description.get());
 		}
 		if (!isJacksons(deserializer)) {
@@ -129,8 +132,8 @@ final class ValueRules extends ValueDeserializerModifier {
 		if (deserializer.getClass() != EnumDeserializer.class) {
 			return deserializer;
 		}
-		IgnoredAnnotations.checkDeserializers(config, description.get());
-		return EnumRule.around(deserializer, this.mapper, this.configured);
+		ValueDeserializer<?> refusing = UnreadableTypes.refusing(this.mapper, description, deserializer);
+		return (refusing != null) ? refusing : EnumRule.around(deserializer, this.mapper, this.configured);
 	}
 
 	@Override

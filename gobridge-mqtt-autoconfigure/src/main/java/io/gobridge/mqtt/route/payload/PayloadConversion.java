@@ -70,6 +70,11 @@ public final class PayloadConversion {
 		return BareValues.isScalar(type);
 	}
 
+	/** Whether the application has its own converter from text to the type. */
+	public boolean hasOwnConverter() {
+		return this.bare.hasOwnConverter();
+	}
+
 	/**
 	 * Finds out at the start that the content type of the route would fail its messages.
 	 * @return the remedy, or {@code null} if something may read it

@@ -1,0 +1,29 @@
+package io.gobridge.mqtt.route
+
+import kotlinx.serialization.SerialName
+import kotlinx.serialization.Serializable
+import org.assertj.core.api.Assertions.assertThat
+import org.assertj.core.api.Assertions.assertThatExceptionOfType
+import org.junit.jupiter.api.Test
+
+/** Tests payload classes that were written for kotlinx.serialization. */
+class KotlinSerializationTests {
+
+	@Test
+	fun onlyAMemberThatJacksonWouldLoseIsRefused() {
+		PayloadApplication(listOf()).use { application ->
+			for (way in ForeignClassTests.ways(application, Gust::class.java, "{'wind_speed':12.5}")) {
+				assertThatExceptionOfType(MqttConversionException::class.java).isThrownBy { way.call() }
+					.withMessageContainingAll("kotlinx.serialization's @SerialName on Gust.getSpeed", "MessageConverter")
+			}
+			for (way in ForeignClassTests.ways(application, Gust::class.java, "{'site':'roof','gust':true}")) {
+				assertThat(way.call()).isEqualTo(Gust(0.0, "roof"))
+			}
+		}
+	}
+
+	@Serializable
+	@SerialName("gust")
+	data class Gust(@SerialName("wind_speed") var speed: Double = 0.0, @SerialName("site") var site: String = "")
+
+}
