@@ -98,6 +98,9 @@ public class ConversionBenchmark {
 		/** JSON with four members, of which the target type declares only one. */
 		EXTRA_MEMBERS(Press.class, "{'battery':87,'action':'single','linkquality':120,'voltage':3.01}"),
 
+		/** The payload of {@link #RECORD}, with names in other spellings. */
+		INEXACT(Reading.class, "{'id':4711,'Room':'kitchen','Celsius':21.5,'Battery':87,'Open':true,'POWER':'ON'}"),
+
 		/** Times with and without an offset. */
 		TIMES(Times.class, "{'sent':1772359200,'local':'2026-07-01T07:17:52','date':'2026-07-01T07:17:52-07:00'}"),
 

@@ -10,6 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
@@ -62,17 +63,19 @@ class RereadKeysTests {
 			.withPropertyValues("gobridge.mqtt.route.deduplication-keys=" + format)
 			.run((context) -> {
 				KeyedRoutes routes = new KeyedRoutes(context);
+				List<RereadKeys.Case> messages = Stream.concat(RereadKeys.TIMES.stream(), RereadKeys.NAMES.stream())
+					.toList();
+				messages.forEach((message) -> message.register(routes, this.handled));
+				RereadKeys.INEXACT.register(routes, this.handled);
+				assertThat(RereadKeys.INEXACT.send(routes, "{'seq':1}")).as("creates the table").isEqualTo(Verdict.NEW);
 				released.values().forEach(this::insert);
-				for (List<RereadKeys.Case> messages : List.of(RereadKeys.TIMES, RereadKeys.NAMES)) {
-					for (RereadKeys.Case message : messages) {
-						message.register(routes, this.handled);
-						assertThat(message.send(routes)).as(message.id()).isEqualTo(Verdict.DUPLICATE);
-					}
+				for (RereadKeys.Case message : messages) {
+					assertThat(message.send(routes)).as(message.id()).isEqualTo(Verdict.DUPLICATE);
 				}
 				RereadKeys.Case renamed = RereadKeys.NAMES.getFirst();
 				assertThat(renamed.send(routes, "{'SEQ':8,'Seq_':'x','at':1}")).isEqualTo(Verdict.NEW);
 				assertThat(renamed.send(routes, "{'SEQ':8,'Seq_':'x','at':1}")).isEqualTo(Verdict.DUPLICATE);
-				assertThat(this.handled).extracting("seq").containsExactly(8L);
+				assertThat(this.handled).extracting("seq").containsExactly(1L, 8L);
 			});
 	}
 

@@ -60,6 +60,7 @@ class PayloadTableTests {
 
 					class Table {
 					public enum Power { ON, OFF }
+					public enum Unit { W, MW }
 					public record Reading(double celsius) {}
 					""", "}"));
 	}

@@ -140,7 +140,7 @@ class PayloadShapeTests {
 				arguments(Unwrapping.class, "{'open':3,'name':'s3cret'}", "open", NOT_A_BOOLEAN),
 				arguments(Sensor[].class, STRANGE, "[time, energy] in Sensor", "neither an array"),
 				arguments(Sensor[].class, "{}", "Sensor[]", "empty object"),
-				arguments(Air.class, "{'pm1_0':3,'pm2_5':4}", "'pm10'", "@JsonProperty"),
+				arguments(Air.class, "{'pm_2_5':3,'pm2-5':4}", "'pm25'", "@JsonProperty"),
 				arguments(Air.class, "{'pm25':{'a':1}}", "'pm25'", "an object is not a valid"),
 				arguments(Air.class, "{'pm25':'n/a'}", "'pm25'", "is not a valid"),
 				arguments(Tree.class, "{'Next':".repeat(40) + "{}" + "}".repeat(40), "next", "exact names"));
@@ -168,7 +168,7 @@ class PayloadShapeTests {
 				arguments(Unwrapping.class, "{'Open':true,'NAME':'a'}", "{'open':true,'name':'a'}"),
 				arguments(Sensor[].class, "[" + PLUG + "," + plug + "]", "[" + plug + "," + plug + "]"),
 				arguments(Sensor[].class, PLUG, "[" + plug + "]"),
-				arguments(Air.class, "{'pm2_5':4,'-pm10':1}", "{'pm25':4}"),
+				arguments(Air.class, "{'pm2_5':4,'-pm10':1,'pm1_0':2}", "{'pm25':4}"),
 				arguments(Outer.class, "{'Part':{'raw_value':1}}", "{'part':{'rawValue':1}}"),
 				arguments(Outer.class, "{'air':{'PM25':1,'PM10':2}}", "{'air':{'pm10':2}}"));
 	}
@@ -436,7 +436,7 @@ class PayloadShapeTests {
 
 	static class Hidden {
 
-		double celsius;
+		Double celsius;
 
 	}
 

@@ -43,9 +43,10 @@ class UnfilledFieldTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "'isOnline':false", "'isOnline':0", "'isOnline':null", "'samples':[]", "'type':'meter'",
-			"'interval':60", "'online':true,'isOnline':true", "'isOnline':true,'Online':false",
-			"'fahrenheit':212,'celsius':99.9", "'SAMPLES':'many'", "'lock':'OPEN'", "'linkquality':120" })
+	@ValueSource(strings = { "'isOnline':false", "'isOnline':0", "'IsOnline':'soon','isOnline':false",
+			"'isOnline':null", "'samples':[]", "'type':'meter'", "'interval':60", "'online':true,'isOnline':true",
+			"'isOnline':true,'Online':false", "'fahrenheit':212,'celsius':99.9", "'SAMPLES':'many'", "'lock':'OPEN'",
+			"'linkquality':120" })
 	void aMemberThatLosesNothingIsNotRefused(String members) {
 		Ways.anywhere(APPLICATION, Meter.class, "{" + members + ",'id':'a'}")
 			.allSatisfy((meter) -> assertThat(meter).extracting("id").isEqualTo("a"));

@@ -4,6 +4,7 @@ import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -80,14 +81,28 @@ final class HiddenFields {
 
 	/**
 	 * Refuses an unused member whose field holds another value.
+	 * @param members the members of an object whose names are those of no property
 	 * @param object what Jackson has read
 	 * @param filled whether a member has filled the property of some name
+	 * @return whether a primitive field holds the value of its member
 	 */
-	void check(InexactMembers.Member member, Object object, Predicate<String> filled, DeserializationContext context) {
-		Hidden hidden = find(member.name);
-		if (hidden == null || !hidden.field.getDeclaringClass().isInstance(object)) {
-			return;
+	boolean check(List<InexactMembers.Member> members, Object object, Predicate<String> filled,
+			DeserializationContext context) {
+		boolean matched = false;
+		for (InexactMembers.Member member : members) {
+			Hidden hidden = (member.property < 0) ? find(member.name) : null;
+			// As for a property, an exact name wins.
+			if (hidden != null && hidden.field.getDeclaringClass().isInstance(object)
+					&& (hidden.isNamed(member) || members.stream().noneMatch(hidden::isNamed))) {
+				check(hidden, member, object, filled, context);
+				matched |= hidden.type.isPrimitive();
+			}
 		}
+		return matched;
+	}
+
+	private void check(Hidden hidden, InexactMembers.Member member, Object object, Predicate<String> filled,
+			DeserializationContext context) {
 		Object held = ReflectionUtils.getField(hidden.field, object);
 		if (differs(member, hidden, held, context)
 				&& ((hidden.property != null) ? !filled.test(hidden.property) : isInitial(hidden, held, context))) {
@@ -105,7 +120,7 @@ final class HiddenFields {
 			return false;
 		}
 		JavaType type = hidden.type;
-		boolean exact = hidden.field.getName().equals(member.name);
+		boolean exact = hidden.isNamed(member);
 		if (!type.isContainerType() && !type.hasRawClass(String.class)
 				&& !PayloadConversion.isScalar(type.getRawClass())) {
 			// A publisher must not create objects of a class that the application hides.
@@ -139,6 +154,11 @@ final class HiddenFields {
 
 	/** A field, with the name of the property that fills it, if one is known. */
 	private record Hidden(Field field, JavaType type, @Nullable String property) {
+
+		boolean isNamed(InexactMembers.Member member) {
+			return this.field.getName().equals(member.name);
+		}
+
 	}
 
 }

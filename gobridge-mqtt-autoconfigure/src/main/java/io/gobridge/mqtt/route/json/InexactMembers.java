@@ -90,7 +90,7 @@ final class InexactMembers {
 		String property = this.names.properties.get(index);
 		if (Spelling.splitsNumber(member.name) && !Spelling.splitsNumber(property)) {
 			throw new RefusedValueException("a member would fill the property '" + property
-					+ "', but may have another number in its name, as pm1_0 has beside pm10. "
+					+ "', but may have another number in its name, as ch1_2 has beside ch12. "
 					+ "Name it with @JsonProperty or @JsonIgnoreProperties");
 		}
 		this.findings.sameLetters = true;

@@ -33,8 +33,8 @@ final class ListRule extends DelegatingDeserializer {
 		}
 		// PHP and Lua write an empty array as an object.
 		if (parser.nextToken() == JsonToken.END_OBJECT) {
-			throw RefusedValueException
-				.ofOtherKind("an empty object could be an empty list or an empty element. Declare a JsonNode");
+			throw new RefusedValueException(
+					"an empty object could be an empty list or an empty element. Declare a JsonNode");
 		}
 		TokenBuffer array = context.bufferForInputBuffering(parser);
 		array.writeStartArray();

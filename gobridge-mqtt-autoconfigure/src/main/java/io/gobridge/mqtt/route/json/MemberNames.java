@@ -186,14 +186,13 @@ final class MemberNames {
 
 	/** Whether all properties are primitive, and an object has only 0 and false. */
 	boolean hasOnlyZeros(Object object) {
-		if (this.readers.isEmpty()
-				|| !this.readers.stream().allMatch((reader) -> reader != null && reader.getType().isPrimitive())) {
+		if (!this.readers.stream().allMatch((reader) -> reader != null && reader.getType().isPrimitive())) {
 			return false;
 		}
 		List<Field> fields = new ArrayList<>();
 		ReflectionUtils.doWithFields(object.getClass(), fields::add, (field) -> field.getType().isPrimitive()
 				&& !ignores(field.getName()) && (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0);
-		return fields.stream()
+		return !fields.isEmpty() && fields.stream()
 			.allMatch((field) -> field.trySetAccessible()
 					&& HiddenFields.isZero(field, ReflectionUtils.getField(field, object)));
 	}

@@ -63,13 +63,8 @@ final class MemberParser extends JsonParserDelegate {
 	 * Refuses the object that has been read, if one of its fields has missed a member.
 	 */
 	void checkFields(Object object) {
-		if (this.inexact == null || this.context.getAttribute(PayloadJsonReader.Purpose.class) != null) {
-			return;
-		}
-		for (InexactMembers.Member member : this.inexact.all) {
-			if (member.property < 0) {
-				this.names.hidden.check(member, object, this::hasFilled, this.context);
-			}
+		if (this.inexact != null && this.context.getAttribute(PayloadJsonReader.Purpose.class) == null) {
+			this.matched |= this.names.hidden.check(this.inexact.all, object, this::hasFilled, this.context);
 		}
 	}
 

@@ -9,7 +9,8 @@ final class Spelling {
 	/** A separator is between words unless it is at an end, or inside a number. */
 	private static final Pattern BETWEEN_WORDS = Pattern.compile("(?<=[^\\d_])_++(?!$)|(?<=\\d)_++(?=\\D)");
 
-	private static final Pattern SPLIT_NUMBER = Pattern.compile("\\d[_-]++\\d");
+	/** The 1_2 of ch1_2 may mean 12, whereas the 1_0 of pm1_0 means 1.0. */
+	private static final Pattern SPLIT_NUMBER = Pattern.compile("\\d[_-]++[1-9]");
 
 	private Spelling() {
 	}
