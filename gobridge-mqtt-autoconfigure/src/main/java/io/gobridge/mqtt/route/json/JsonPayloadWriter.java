@@ -22,8 +22,8 @@ import org.springframework.util.function.SingletonSupplier;
 /**
  * Writes payloads as the application's mapper does, with two additions for other JSON
  * libraries, such as Gson. A tree node of such a library is written as the JSON that it
- * represents. A payload class with such a library's annotations causes a warning.
- * Thread-safe.
+ * represents. A payload class with such a library's annotations causes a warning. The
+ * {@link RootElements} keep their type ids. Thread-safe.
  * <p>
  * A mapper that overrides {@code writeValue} or {@code createGenerator} needs its own
  * serializers for those trees.
@@ -34,12 +34,15 @@ public final class JsonPayloadWriter implements MessageConverter {
 
 	private final SingletonSupplier<MessageConverter> converter;
 
+	private final RootElements elements;
+
 	/**
 	 * Creates a writer. It copies the mapper when it writes its first payload.
 	 */
 	public JsonPayloadWriter(JsonMapper mapper) {
 		this.converter = SingletonSupplier
 			.of(() -> new JacksonJsonMessageConverter(overridesWriting(mapper) ? mapper : extend(mapper)));
+		this.elements = new RootElements(mapper);
 	}
 
 	/**
@@ -65,7 +68,7 @@ public final class JsonPayloadWriter implements MessageConverter {
 
 	@Override
 	public @Nullable Message<?> toMessage(Object payload, @Nullable MessageHeaders headers) {
-		return this.converter.obtain().toMessage(payload, headers);
+		return this.converter.obtain().toMessage(this.elements.withTypeIds(payload), headers);
 	}
 
 	/** Always returns {@code null}, since {@link JsonPayloadFormat} reads payloads. */
