@@ -73,7 +73,7 @@ class FormerReadingTests {
 	void otherSettingsWinToo() throws Exception {
 		try (PayloadApplication application = new PayloadApplication(List.of(),
 				"spring.jackson.datatype.datetime.read-date-timestamps-as-nanoseconds=false",
-				"spring.jackson.date-format=dd.MM.yyyy HH:mm",
+				"spring.jackson.date-format=dd.MM.yyyy HH:mm", "spring.jackson.time-zone=UTC",
 				"spring.jackson.datatype.enum.read-unknown-enum-values-as-null=true",
 				"spring.jackson.deserialization.fail-on-null-for-primitives=false",
 				"spring.jackson.json.read.allow-non-numeric-numbers=true")) {
@@ -190,13 +190,13 @@ class FormerReadingTests {
 
 		public Level ordered;
 
-		@JsonFormat(pattern = "dd.MM.yyyy HH:mm")
+		@JsonFormat(pattern = "dd.MM.yyyy HH:mm", timezone = "UTC")
 		public Date pattern;
 
 		@JsonFormat(timezone = "Europe/Berlin")
 		public Date zoned;
 
-		@JsonFormat(pattern = "yyyyMMddHH")
+		@JsonFormat(pattern = "yyyyMMddHH", timezone = "UTC")
 		public Date digits;
 
 		@JsonFormat(pattern = "yyyy-MM-dd'T'HH:mm:ss'Z'")

@@ -399,7 +399,7 @@ class PayloadShapeTests {
 	}
 
 	record Odd(boolean[] locks, int[] counts, Map<Date, String> notes, Count count,
-			@JsonFormat(pattern = "dd.MM.yyyy HH:mm") Date patterned,
+			@JsonFormat(pattern = "dd.MM.yyyy HH:mm", timezone = "UTC") Date patterned,
 			@JsonFormat(pattern = "yyyyMMddHHmmssZ") Date offset,
 			@JsonFormat(timezone = "America/Los_Angeles") Date zoned) {
 	}
@@ -482,8 +482,9 @@ class PayloadShapeTests {
 	record Air(Double pm10, Double pm25) {
 	}
 
-	record Compact(@JsonFormat(pattern = "yyyyMMdd") LocalDate day, @JsonFormat(pattern = "yyyyMMddHH") Date hour,
-			@JsonFormat(pattern = "yyyyMMddHHmmss") Date at) {
+	record Compact(@JsonFormat(pattern = "yyyyMMdd") LocalDate day,
+			@JsonFormat(pattern = "yyyyMMddHH", timezone = "UTC") Date hour,
+			@JsonFormat(pattern = "yyyyMMddHHmmss", timezone = "UTC") Date at) {
 	}
 
 	public static class Outer {

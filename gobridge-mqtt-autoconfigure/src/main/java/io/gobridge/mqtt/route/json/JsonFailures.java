@@ -47,7 +47,7 @@ final class JsonFailures {
 
 	private static final String NOT_A_TIMESTAMP = "a date or time is not in the ISO 8601 form of its type. For "
 			+ "2026-01-05T10:00:00+08:00, declare an Instant or OffsetDateTime. Without an offset, declare a LocalDateTime; "
-			+ "for another form, set @JsonFormat. For a number, declare a long";
+			+ "for another form, set @JsonFormat, with a timezone if an Instant's pattern has none. For a number, declare a long";
 
 	private static final String MISSING = "a required value is missing or null";
 

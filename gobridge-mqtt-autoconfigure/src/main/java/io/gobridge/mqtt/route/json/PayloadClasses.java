@@ -16,7 +16,10 @@ import org.slf4j.LoggerFactory;
 
 import org.springframework.util.ReflectionUtils;
 
-/** Finds the classes, other than the JDK's, that a payload of some type can contain. */
+/**
+ * Finds the classes that a payload of some type can contain. Of the JDK's, it finds only
+ * dates and calendars.
+ */
 final class PayloadClasses {
 
 	private static final Logger logger = LoggerFactory.getLogger(PayloadClasses.class);
@@ -52,6 +55,9 @@ final class PayloadClasses {
 		else if (type instanceof Class<?> raw) {
 			if (raw.isArray()) {
 				add(raw.getComponentType());
+			}
+			else if (TimePattern.isDate(raw)) {
+				this.found.add(raw);
 			}
 			else if (!raw.getPackageName().startsWith("java.") && this.found.add(raw) && !raw.isEnum()
 					&& !isProtobuf(raw)) {

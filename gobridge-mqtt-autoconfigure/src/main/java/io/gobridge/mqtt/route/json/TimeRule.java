@@ -7,8 +7,7 @@ import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.OffsetTime;
 import java.time.ZoneId;
-import java.util.Calendar;
-import java.util.Date;
+import java.util.function.Predicate;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import io.gobridge.mqtt.route.payload.TimeRules;
@@ -26,7 +25,8 @@ import tools.jackson.databind.util.StdDateFormat;
 
 /**
  * Applies the {@link TimeRules} to a property, unless the application has set its pattern
- * or unit. Also reads a time that has a space in place of its T.
+ * or unit. A pattern is checked by {@link TimePattern}. Also reads a time that has a
+ * space in place of its T.
  */
 final class TimeRule extends DelegatingDeserializer {
 
@@ -34,21 +34,39 @@ final class TimeRule extends DelegatingDeserializer {
 
 	private final boolean unitIsSet;
 
-	TimeRule(ValueDeserializer<?> deserializer, JsonFormat.Value format, boolean unitIsSet) {
+	private final Predicate<String> configured;
+
+	private final @Nullable TimePattern pattern;
+
+	/**
+	 * Creates the rule.
+	 * @param configured whether the application has set a property below
+	 * {@code spring.jackson}
+	 */
+	TimeRule(ValueDeserializer<?> deserializer, Predicate<String> configured) {
+		this(deserializer, configured, JsonFormat.Value.empty(), null);
+	}
+
+	private TimeRule(ValueDeserializer<?> deserializer, Predicate<String> configured, JsonFormat.Value format,
+			@Nullable TimePattern pattern) {
 		super(deserializer);
+		this.configured = configured;
 		this.format = format;
-		this.unitIsSet = unitIsSet || format.getFeature(JsonFormat.Feature.READ_DATE_TIMESTAMPS_AS_NANOSECONDS) != null;
+		this.pattern = pattern;
+		this.unitIsSet = configured.test("datatype.datetime.read-date-timestamps-as-nanoseconds")
+				|| format.getFeature(JsonFormat.Feature.READ_DATE_TIMESTAMPS_AS_NANOSECONDS) != null;
 	}
 
 	@Override
 	protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> deserializer) {
-		return new TimeRule(deserializer, this.format, this.unitIsSet);
+		return new TimeRule(deserializer, this.configured, this.format, this.pattern);
 	}
 
 	@Override
 	public ValueDeserializer<?> createContextual(DeserializationContext context, @Nullable BeanProperty property) {
-		return new TimeRule(super.createContextual(context, property).getDelegatee(),
-				findFormatOverrides(context, property, handledType()), this.unitIsSet);
+		JsonFormat.Value format = findFormatOverrides(context, property, handledType());
+		return new TimeRule(super.createContextual(context, property).getDelegatee(), this.configured, format,
+				TimePattern.of(handledType(), format, property, context, this.configured.test("date-format")));
 	}
 
 	@Override
@@ -96,7 +114,7 @@ final class TimeRule extends DelegatingDeserializer {
 		if (number && !string && this.format.getPattern().length() == text.length()
 				&& this.format.getPattern().chars().allMatch(Character::isLetter)) {
 			// Jackson would apply a pattern such as yyyyMMdd only to a string.
-			return super.deserialize(ValueRules.parserOf(text, context), context);
+			return checked(ValueRules.parserOf(text, context), context, text);
 		}
 		if (type == OffsetTime.class || (string && hasPattern(context, number)) || (number && !readsUnits(context))) {
 			return usual(parser, context, text);
@@ -109,7 +127,7 @@ final class TimeRule extends DelegatingDeserializer {
 		if (this.format.hasPattern()) {
 			return true;
 		}
-		if (Date.class.isAssignableFrom(handledType()) || Calendar.class.isAssignableFrom(handledType())) {
+		if (TimePattern.isDate(handledType())) {
 			DateFormat dates = context.getConfig().getDateFormat();
 			return !(dates instanceof StdDateFormat) || (!number && dates.getTimeZone() != null
 					&& !dates.getTimeZone().hasSameRules(context.getTimeZone()));
@@ -127,17 +145,23 @@ final class TimeRule extends DelegatingDeserializer {
 	/**
 	 * The space is only replaced after a refusal, since a module may have set a pattern.
 	 */
-	private Object usual(JsonParser parser, DeserializationContext context, String text) {
+	private @Nullable Object usual(JsonParser parser, DeserializationContext context, String text) {
 		try {
-			return super.deserialize(parser, context);
+			return checked(parser, context, text);
 		}
 		catch (DatabindException refusal) {
 			String standard = TimeRules.withT(text);
 			if (standard.equals(text)) {
 				throw refusal;
 			}
-			return super.deserialize(ValueRules.parserOf(standard, context), context);
+			return checked(ValueRules.parserOf(standard, context), context, standard);
 		}
+	}
+
+	private @Nullable Object checked(JsonParser parser, DeserializationContext context, String text) {
+		return (this.pattern != null && parser.hasToken(JsonToken.VALUE_STRING))
+				? this.pattern.read(text, () -> super.deserialize(parser, context))
+				: super.deserialize(parser, context);
 	}
 
 }

@@ -12,7 +12,6 @@ import java.util.stream.Stream;
 
 import io.gobridge.mqtt.route.payload.RefusedValueException;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationConfig;
@@ -60,7 +59,8 @@ final class UnreadableTypes {
 		Set<Class<?>> classes = PayloadClasses.of(type);
 		// Building deserializers is slow, and most types give no reason for it.
 		if (classes.stream()
-			.noneMatch((each) -> PayloadClasses.isProtobuf(each) || IgnoredAnnotations.changeReading(each))) {
+			.noneMatch((each) -> PayloadClasses.isProtobuf(each) || IgnoredAnnotations.changeReading(each)
+					|| (TimePattern.isDate(each) && TimePattern.isOutsideUtc()))) {
 			return null;
 		}
 		Beans beans = new Beans();
@@ -82,7 +82,8 @@ final class UnreadableTypes {
 			while (!subtypes.isEmpty());
 			return null;
 		}
-		catch (JacksonException | RefusedValueException ex) {
+		catch (RuntimeException ex) {
+			// Any other failure is reported with the messages that it affects.
 			return RefusedValueException.explain(ex);
 		}
 	}

@@ -12,7 +12,6 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-import com.fasterxml.jackson.annotation.JsonFormat;
 import io.gobridge.mqtt.route.payload.TimeRules;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.Base64Variants;
@@ -110,8 +109,7 @@ final class ValueRules extends ValueDeserializerModifier {
 			return deserializer;
 		}
 		if (TimeRules.appliesTo(type) || type == OffsetTime.class) {
-			return new TimeRule(deserializer, JsonFormat.Value.empty(),
-					this.configured.test("datatype.datetime.read-date-timestamps-as-nanoseconds"));
+			return new TimeRule(deserializer, this.configured);
 		}
 		return numbers(type, deserializer);
 	}

@@ -130,7 +130,8 @@ public final class TimeRules {
 				Long.remainderUnsigned(nanos, 1_000_000_000));
 	}
 
-	static Object as(Class<?> type, ZonedDateTime time) {
+	/** Converts a time to one of the types for a point in time, other than Instant. */
+	public static Object as(Class<?> type, ZonedDateTime time) {
 		if (Temporal.class.isAssignableFrom(type)) {
 			return (type == OffsetDateTime.class) ? time.toOffsetDateTime() : time;
 		}
