@@ -59,15 +59,22 @@ class OtherMeaningTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "{'Level':21.9}", "{'Level':4294967296}", "{'Time':'2026-07-01T07:17:52'}" })
+	@ValueSource(strings = { "{'Level':21.9}", "{'Level':4294967296}", "{'Time':'2026-07-01T07:17:52'}",
+			"{'Plugs':[{'power':5},{'power':'n/a'}]}", "{'Plugs':{'voltage':230,'power':'n/a'}}" })
 	void aValueOfTheRightKindIsNotLost(String json) {
-		Ways.anywhere(APPLICATION, Device.class, json).areRefused("Declare a");
+		Ways.anywhere(APPLICATION, Device.class, json).areRefused("Declare");
 	}
 
 	@ParameterizedTest
 	@ValueSource(classes = { Primitive.class, PrimitiveBean.class, Aliased.class, NamedByGson.class })
 	void aPropertyThatNeedsTheMemberRefusesIt(Class<?> type) {
 		Ways.atRoot(APPLICATION, type, "{'POWER':'ON'}").areRefused("not a valid");
+	}
+
+	@Test
+	void anObjectWithoutAKnownMemberMeansSomethingElse() {
+		Ways.anywhere(APPLICATION, Socket.class, "{'PLUG':{'model':'x'}}")
+			.allSatisfy((socket) -> assertThat(socket).isEqualTo(new Socket(null)));
 	}
 
 	@Test
@@ -96,8 +103,8 @@ class OtherMeaningTests {
 	@Test
 	void deepNestingDoesNotMultiplyTheWork() {
 		String json = "{'Next':".repeat(28) + "{'Power':'ON'}" + "}".repeat(28);
-		Object chain = assertTimeoutPreemptively(Duration.ofMinutes(1), () -> APPLICATION.convert(Chain.class, json));
-		assertThat(((Chain) chain).next()).isNotNull();
+		assertTimeoutPreemptively(Duration.ofMinutes(1),
+				() -> Ways.atRoot(APPLICATION, Chain.class, json).areRefused("power"));
 	}
 
 	record Plug(Double power, Double voltage) {
@@ -129,6 +136,9 @@ class OtherMeaningTests {
 	}
 
 	record Primitive(double power) {
+	}
+
+	record Socket(Primitive plug) {
 	}
 
 	static class PrimitiveBean {

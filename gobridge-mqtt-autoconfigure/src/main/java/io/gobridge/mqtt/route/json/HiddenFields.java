@@ -48,6 +48,7 @@ final class HiddenFields {
 		Map<String, String> settable = new HashMap<>();
 		for (BeanPropertyDefinition property : description.findProperties()) {
 			if (property.couldDeserialize()) {
+				settable.putIfAbsent(property.getName(), property.getName());
 				settable.put(property.getInternalName(), property.getName());
 			}
 		}
@@ -84,7 +85,7 @@ final class HiddenFields {
 	 * @param members the members of an object whose names are those of no property
 	 * @param object what Jackson has read
 	 * @param filled whether a member has filled the property of some name
-	 * @return whether a primitive field holds the value of its member
+	 * @return whether a member has named a field that is no constant
 	 */
 	boolean check(List<InexactMembers.Member> members, Object object, Predicate<String> filled,
 			DeserializationContext context) {
@@ -95,7 +96,7 @@ final class HiddenFields {
 			if (hidden != null && hidden.field.getDeclaringClass().isInstance(object)
 					&& (hidden.isNamed(member) || members.stream().noneMatch(hidden::isNamed))) {
 				check(hidden, member, object, filled, context);
-				matched |= hidden.type.isPrimitive();
+				matched |= !hidden.isConstant();
 			}
 		}
 		return matched;
@@ -126,12 +127,13 @@ final class HiddenFields {
 			// A publisher must not create objects of a class that the application hides.
 			return sent.hasToken(JsonToken.START_OBJECT) || (exact && ObjectUtils.isEmpty(held));
 		}
+		RuleContext.findings(context).last = null;
 		try {
 			return !Objects.deepEquals(context.readValue(sent, type), held);
 		}
 		catch (RuntimeException ex) {
 			// As for a property, an inexact name may have another meaning.
-			return exact || type.isPrimitive() || !InexactMembers.showsOtherMeaning(ex);
+			return exact || type.isPrimitive() || !InexactMembers.showsOtherMeaning(ex, member, context);
 		}
 	}
 
@@ -143,8 +145,8 @@ final class HiddenFields {
 		if (this.instantiator.canCreateFromObjectWith() || !this.instantiator.canCreateUsingDefault()) {
 			return false;
 		}
-		return (Modifier.isFinal(hidden.field.getModifiers()) && !hidden.type.isContainerType()) || Objects
-			.deepEquals(held, ReflectionUtils.getField(hidden.field, this.instantiator.createUsingDefault(context)));
+		return hidden.isConstant() || Objects.deepEquals(held,
+				ReflectionUtils.getField(hidden.field, this.instantiator.createUsingDefault(context)));
 	}
 
 	/** Whether a field is primitive, and its value is 0 or false. */
@@ -154,6 +156,10 @@ final class HiddenFields {
 
 	/** A field, with the name of the property that fills it, if one is known. */
 	private record Hidden(Field field, JavaType type, @Nullable String property) {
+
+		boolean isConstant() {
+			return Modifier.isFinal(this.field.getModifiers()) && !this.type.isContainerType();
+		}
 
 		boolean isNamed(InexactMembers.Member member) {
 			return this.field.getName().equals(member.name);

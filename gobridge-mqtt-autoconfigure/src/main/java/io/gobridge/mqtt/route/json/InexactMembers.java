@@ -8,7 +8,9 @@ import java.util.Map;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.gobridge.mqtt.route.payload.RefusedValueException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import tools.jackson.core.exc.InputCoercionException;
 import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.databind.DeserializationContext;
@@ -104,12 +106,13 @@ final class InexactMembers {
 			return true;
 		}
 		JsonParser value = RuleContext.replay(member.value, source, this.context);
+		this.findings.last = null;
 		try {
 			property.deserialize(value, this.context);
 			return true;
 		}
 		catch (RuntimeException ex) {
-			return !showsOtherMeaning(ex);
+			return !showsOtherMeaning(ex, member, this.context);
 		}
 		finally {
 			RuleContext.endReplay(this.context);
@@ -117,15 +120,20 @@ final class InexactMembers {
 	}
 
 	/**
-	 * Whether a value has failed since it is of another kind, as "ON" is for a number. A
-	 * value of the right kind, such as 21.9 for an integer, would be lost if it were left
-	 * out.
+	 * Whether a value has just failed since it is of another kind, as "ON" is for a
+	 * number. One of the right kind, such as 21.9 for an integer or a list with one bad
+	 * element, would be lost if it were left out.
 	 */
-	static boolean showsOtherMeaning(RuntimeException failure) {
+	static boolean showsOtherMeaning(RuntimeException failure, Member member, DeserializationContext context) {
 		Throwable cause = NestedExceptionUtils.getMostSpecificCause(failure);
-		return (cause instanceof RefusedValueException refusal) ? refusal.isOfOtherKind()
-				: !(cause instanceof InputCoercionException || cause instanceof InvalidDefinitionException
-						|| cause instanceof StreamConstraintsException);
+		if ((cause instanceof RefusedValueException refusal && !refusal.isOfOtherKind())
+				|| cause instanceof InputCoercionException || cause instanceof InvalidDefinitionException
+				|| cause instanceof StreamConstraintsException) {
+			return false;
+		}
+		MemberParser object = RuleContext.findings(context).last;
+		return (object != null) ? member.value.firstToken() == JsonToken.START_OBJECT && object.isUnmatched()
+				: !(failure instanceof JacksonException jackson) || jackson.getPath().isEmpty();
 	}
 
 	/** A member with its buffered value. */
