@@ -66,7 +66,7 @@ final class DeviceMessage {
 	private Object root(ResolvableType type, Map<String, Object> value) {
 		Map<String, Object> blank = KnownValues.blank(type);
 		Map<String, Object> sent = object(type, value);
-		boolean matches = strangers(sent).size() < sent.size();
+		boolean matches = !carriesNothing(sent);
 		if (shows(Habit.ENVELOPE, 1)) {
 			sent = Map.of(pick(Habit.ENVELOPE, "data", "payload"), sent);
 			value.putAll(blank);
@@ -123,7 +123,7 @@ final class DeviceMessage {
 		switch (this.dice.get(Habit.ENVELOPE).nextInt(4)) {
 			case 0 -> samples.forEach((sample) -> envelope.put("sensor" + envelope.size(), sample));
 			case 1 -> members(samples.getFirst()).forEach((name, value) -> {
-				if (isScalar(value)) {
+				if (isScalar(value) && this.carrying.get(samples.getFirst()).contains(name)) {
 					envelope.putIfAbsent(name, samples.stream().map((sample) -> members(sample).get(name)).toList());
 				}
 			});
@@ -147,11 +147,13 @@ final class DeviceMessage {
 				value.put(name, blank.get(name));
 			}
 			else {
-				// Under an inexact name, an unknown unit could be another member.
-				if (name.length() > 2 && KnownValues.holds(field, value.get(name)) && shows(Habit.SPELLING, 2)) {
+				Object written = write(field, value.get(name));
+				// Under an inexact name, an object without properties could mean
+				// anything.
+				if (name.length() > 2 && !carriesNothing(written) && shows(Habit.SPELLING, 2)) {
 					member = respell(name, Habit.SPELLING);
 				}
-				members.add(Map.entry(member, write(field, value.get(name))));
+				members.add(Map.entry(member, written));
 				carrying.add(member);
 			}
 			if (shows(Habit.OTHER_MEANING, 3)) {
@@ -160,6 +162,8 @@ final class DeviceMessage {
 					members.add(pick(Habit.OTHER_MEANING, 0, members.size()), other);
 					// A primitive cannot show that it is missing.
 					this.mayBeRefused |= (omitted || !member.equals(name)) && field.toClass().isPrimitive();
+					// A name such as pm1_0 may also be a spelling of pm10.
+					this.mayBeRefused |= (omitted || !member.equals(name)) && other.getKey().matches(".*\\d_\\d");
 				}
 			}
 		});
@@ -172,6 +176,10 @@ final class DeviceMessage {
 		members.forEach((member) -> sent.put(member.getKey(), member.getValue()));
 		this.carrying.put(sent, carrying);
 		return sent;
+	}
+
+	private boolean carriesNothing(Object sent) {
+		return Set.of().equals(this.carrying.get(sent));
 	}
 
 	/** The values of an object's members that carry no property. */

@@ -50,7 +50,9 @@ final class KnownValueComparison {
 			if (outcome.fault() != null) {
 				report(sent, outcome);
 			}
-			count(sent, outcome);
+			else {
+				count(sent, outcome);
+			}
 		}
 		System.out.println("Outcomes of seed " + SEED + ": " + this.counts);
 		assertThat(shortestFailures()).as("failures of seed %d", SEED).isEmpty();
@@ -70,7 +72,7 @@ final class KnownValueComparison {
 	 */
 	private void checkCounts() {
 		Map<String, Integer> perThousand = Map.of("all read", 250, "CBOR read", 50, "batch read", 50, "EXTRAS read", 30,
-				"PARTIAL read", 20, "OTHER_MEANING read", 20, "SPELLING gained", 30, "NOTATION gained", 1,
+				"PARTIAL read", 20, "OTHER_MEANING read", 20, "SPELLING gained", 30, "NOTATION gained", 10,
 				"NO_BRACKETS gained", 5, "ENVELOPE refused", 30);
 		perThousand.forEach((outcome, least) -> assertThat(this.counts.getOrDefault(outcome, 0))
 			.as("%s in %s", outcome, this.counts)

@@ -85,11 +85,6 @@ public final class KnownValues {
 		return Array.get(Array.newInstance(type, 1), 0);
 	}
 
-	/** Whether a type has a value for what a device means. */
-	static boolean holds(ResolvableType type, Object value) {
-		return type.toClass() != Unit.class || Stream.of(Unit.values()).anyMatch((unit) -> unit.symbol.equals(value));
-	}
-
 	static Map<String, ResolvableType> fields(ResolvableType type) {
 		Map<String, ResolvableType> fields = new LinkedHashMap<>();
 		declared(type.toClass()).forEach((field) -> fields.put(field.getName(), ResolvableType.forField(field)));
