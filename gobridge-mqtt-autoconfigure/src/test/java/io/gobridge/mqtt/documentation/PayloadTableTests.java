@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Sends each payload of the table on the page "Payloads", and compares the result. */
+/** Sends each payload of the first table on the page "Payloads", and compares the result. */
 class PayloadTableTests {
 
 	private static final Pattern ROW = Pattern
@@ -30,7 +30,8 @@ class PayloadTableTests {
 	void theTableIsTrue(@TempDir Path folder) throws Exception {
 		List<Row> rows = Snippet.read(Snippet.ROOT.resolve("docs/payloads.md"))
 			.lines()
-			.filter((line) -> line.startsWith("|"))
+			.dropWhile((line) -> !line.startsWith("|"))
+			.takeWhile((line) -> line.startsWith("|"))
 			.skip(2)
 			.map(Row::of)
 			.toList();

@@ -107,7 +107,7 @@ final class EnumRule extends DelegatingDeserializer {
 	}
 
 	@Override
-	public Object deserialize(JsonParser given, DeserializationContext context) {
+	public @Nullable Object deserialize(JsonParser given, DeserializationContext context) {
 		JsonParser parser = MemberParser.unwrap(given);
 		boolean named = parser.hasToken(JsonToken.VALUE_STRING)
 				|| (!this.positions && parser.hasToken(JsonToken.VALUE_NUMBER_INT));
@@ -119,7 +119,7 @@ final class EnumRule extends DelegatingDeserializer {
 		return (exact != null) ? exact : inexact(parser, context, name);
 	}
 
-	private Object inexact(JsonParser parser, DeserializationContext context, String name) {
+	private @Nullable Object inexact(JsonParser parser, DeserializationContext context, String name) {
 		List<String> similar = this.names.keySet()
 			.stream()
 			.filter((known) -> this.anyCase && known.equalsIgnoreCase(name))
