@@ -154,7 +154,10 @@ final class DeviceMessage {
 					member = respell(name, Habit.SPELLING);
 				}
 				members.add(Map.entry(member, written));
-				carrying.add(member);
+				// A constant, such as a type, is no reading.
+				if (!(blank.get(name) instanceof String)) {
+					carrying.add(member);
+				}
 			}
 			if (shows(Habit.OTHER_MEANING, 3)) {
 				Map.Entry<String, Object> other = lookalike(name, field);
@@ -162,8 +165,6 @@ final class DeviceMessage {
 					members.add(pick(Habit.OTHER_MEANING, 0, members.size()), other);
 					// A primitive cannot show that it is missing.
 					this.mayBeRefused |= (omitted || !member.equals(name)) && field.toClass().isPrimitive();
-					// A name such as pm1_0 may also be a spelling of pm10.
-					this.mayBeRefused |= (omitted || !member.equals(name)) && other.getKey().matches(".*\\d_\\d");
 				}
 			}
 		});
