@@ -20,7 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Sends each payload of the first table on the page "Payloads", and compares the result. */
+/**
+ * Sends each payload of the first table on the page "Payloads", and compares the result.
+ */
 class PayloadTableTests {
 
 	private static final Pattern ROW = Pattern

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -52,6 +53,17 @@ class EnvelopeTests {
 	}
 
 	@Test
+	void aListOfMapsIsNotLostUnderAnInexactName() {
+		Ways.anywhere(APPLICATION, Uplink.class, "{'rx_info':{'rssi':-50}}").areRefused("rxInfo");
+	}
+
+	@Test
+	void anAnnotationCanSayThatAnObjectIsOneElement() {
+		Ways.anywhere(APPLICATION, Uplink.class, "{'samples':" + ENVELOPE + "}")
+			.allSatisfy((uplink) -> assertThat(((Uplink) uplink).samples()).hasSize(1));
+	}
+
+	@Test
 	void theRuleHoldsForSubtypes() {
 		Ways.anywhere(APPLICATION, Event[].class, "{'tags':['a'],'kind':'tagged'}")
 			.allSatisfy((events) -> assertThat((Event[]) events).containsExactly(new Tagged(List.of("a"))));
@@ -84,6 +96,10 @@ class EnvelopeTests {
 		@JsonAnySetter
 		final Map<String, Object> others = new HashMap<>();
 
+	}
+
+	record Uplink(List<Map<String, Object>> rxInfo,
+			@JsonFormat(with = JsonFormat.Feature.ACCEPT_SINGLE_VALUE_AS_ARRAY) List<Sample> samples) {
 	}
 
 	record Series(List<Sample> samples) {

@@ -163,6 +163,7 @@ class ForeignClassTests {
 				assertReadsRoom(classes.loadClass(name));
 			}
 			assertThat(APPLICATION.convert(classes.loadClass("Ping"), "{}")).hasToString("Ping()");
+			assertThat(APPLICATION.convert(classes.loadClass("Named"), "'hall'")).asString().contains("room=hall");
 		}
 	}
 
@@ -193,20 +194,26 @@ class ForeignClassTests {
 			config.append("lombok.jacksonized.jacksonVersion += ").append(version).append('\n');
 		}
 		Files.writeString(directory.resolve("lombok.config"), config, StandardCharsets.UTF_8);
-		Path source = Files.writeString(directory.resolve("Built.java"), """
-				import lombok.*;
-				import lombok.extern.jackson.Jacksonized;
+		Path source = Files.writeString(directory.resolve("Built.java"),
+				"""
+						import lombok.*;
+						import lombok.extern.jackson.Jacksonized;
 
-				@Value @Builder @Jacksonized class Built { String room; Integer floor; }
-				@Value @Builder @Jacksonized class Single { String room; }
-				@Value @Builder @Jacksonized class Ping { }
-				@Value @Builder @Jacksonized @AllArgsConstructor class Open { String room; Integer floor; }
-				@Value @Builder @Jacksonized @NoArgsConstructor(force = true)
-				@AllArgsConstructor(access = AccessLevel.PRIVATE) class Forced { String room; Integer floor; }
-				@Data @Builder @Jacksonized @NoArgsConstructor @AllArgsConstructor(access = AccessLevel.PRIVATE)
-				class Mutable { String room; }
-				@Builder @Jacksonized record Component(String room) { }
-				""", StandardCharsets.UTF_8);
+						@Value @Builder @Jacksonized class Built { String room; Integer floor; }
+						@Value @Builder @Jacksonized class Single { String room; }
+						@Value @Builder @Jacksonized class Ping { }
+						@Value @Builder @Jacksonized @AllArgsConstructor class Open { String room; Integer floor; }
+						@Value @Builder @Jacksonized @NoArgsConstructor(force = true)
+						@AllArgsConstructor(access = AccessLevel.PRIVATE) class Forced { String room; Integer floor; }
+						@Data @Builder @Jacksonized @NoArgsConstructor @AllArgsConstructor(access = AccessLevel.PRIVATE)
+						class Mutable { String room; }
+						@Value @Builder @Jacksonized class Named {
+							String room; Integer floor;
+							@com.fasterxml.jackson.annotation.JsonCreator static Named of(String text) { return new Named(text, 0); }
+						}
+						@Builder @Jacksonized record Component(String room) { }
+						""",
+				StandardCharsets.UTF_8);
 		assertThat(ToolProvider.getSystemJavaCompiler()
 			.run(null, null, null, "-parameters", "-processor",
 					"lombok.launch.AnnotationProcessorHider$AnnotationProcessor", "-cp",

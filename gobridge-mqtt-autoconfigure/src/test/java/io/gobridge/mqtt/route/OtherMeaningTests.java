@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.route;
 
-import java.time.Duration;
 import java.util.Date;
 import java.util.List;
 
@@ -14,12 +13,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.annotation.JsonDeserialize;
+import tools.jackson.databind.util.StdConverter;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 /** Tests members whose names resemble a property's, but which mean something else. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -35,6 +35,7 @@ class OtherMeaningTests {
 			{'Power':[1,2],'Voltage':'230'}          |
 			{'POWER':'ON','Power':5,'voltage':230}   | 5.0
 			{'Power':'21.5','POWER':'ON','voltage':230} | 21.5
+			{'Power':'2026-07-01','voltage':230}     |
 			{'power_':5,'voltage':230}               |
 			{'power-':5,'voltage':230}               |
 			{'power-':5,'Power':7,'voltage':230}     | 7.0
@@ -53,28 +54,23 @@ class OtherMeaningTests {
 	}
 
 	@Test
-	void aNumberIsNoSwitchAndAnObjectNoList() {
-		Ways.anywhere(APPLICATION, Device.class, "{'Relay':230,'Mode':2,'Plugs':{'count':2},'Level':1}")
+	void aNumberIsNoSwitchAndAWordNoList() {
+		Ways.anywhere(APPLICATION, Device.class, "{'Relay':230,'Mode':2,'Plugs':'none','Time':'noon','Level':1}")
 			.allSatisfy((device) -> assertThat(device).isEqualTo(new Device(null, null, null, 1, null)));
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "{'Level':21.9}", "{'Level':4294967296}", "{'Time':'2026-07-01T07:17:52'}",
+	@ValueSource(strings = { "{'Level':21.9}", "{'Level':'21,5'}", "{'Level':'3000000000'}",
+			"{'Time':'10.01.2026 10:00'}", "{'Level':4294967296}", "{'Time':'2026-07-01T07:17:52'}",
 			"{'Plugs':[{'power':5},{'power':'n/a'}]}", "{'Plugs':{'voltage':230,'power':'n/a'}}" })
 	void aValueOfTheRightKindIsNotLost(String json) {
-		Ways.anywhere(APPLICATION, Device.class, json).areRefused("Declare");
+		Ways.anywhere(APPLICATION, Device.class, json).areRefused("cannot be converted");
 	}
 
 	@ParameterizedTest
 	@ValueSource(classes = { Primitive.class, PrimitiveBean.class, Aliased.class, NamedByGson.class })
 	void aPropertyThatNeedsTheMemberRefusesIt(Class<?> type) {
 		Ways.atRoot(APPLICATION, type, "{'POWER':'ON'}").areRefused("not a valid");
-	}
-
-	@Test
-	void anObjectWithoutAKnownMemberMeansSomethingElse() {
-		Ways.anywhere(APPLICATION, Socket.class, "{'PLUG':{'model':'x'}}")
-			.allSatisfy((socket) -> assertThat(socket).isEqualTo(new Socket(null)));
 	}
 
 	@Test
@@ -101,10 +97,21 @@ class OtherMeaningTests {
 	}
 
 	@Test
-	void deepNestingDoesNotMultiplyTheWork() {
-		String json = "{'Next':".repeat(28) + "{'Power':'ON'}" + "}".repeat(28);
-		assertTimeoutPreemptively(Duration.ofMinutes(1),
-				() -> Ways.atRoot(APPLICATION, Chain.class, json).areRefused("power"));
+	void aSeparatorThatCanHaveNoOtherMeaningIsIgnored() {
+		Ways.anywhere(APPLICATION, Names.class, "{'long':1,'DS18B20-1':2,'pm0_3':3,'obis_1_8_0':4}")
+			.allSatisfy((names) -> assertThat(names).isEqualTo(new Names(1, 2, 3, 4)));
+	}
+
+	@Test
+	void theApplicationsDeserializerMayReadAnotherKind() {
+		Ways.anywhere(APPLICATION, Switched.class, "{'POWER':'ON'}")
+			.allSatisfy((plug) -> assertThat(plug).isEqualTo(new Switched(1.0)));
+	}
+
+	@Test
+	void aMemberIsLeftOutAtAnyDepth() {
+		Ways.atRoot(APPLICATION, Chain.class, "{'Next':".repeat(28) + "{'Power':'ON'}" + "}".repeat(28))
+			.allSatisfy((chain) -> assertThat(chain.toString().split("next=")).hasSize(30));
 	}
 
 	record Plug(Double power, Double voltage) {
@@ -138,7 +145,19 @@ class OtherMeaningTests {
 	record Primitive(double power) {
 	}
 
-	record Socket(Primitive plug) {
+	record Names(@JsonProperty("long_") int longitude, int ds18b201, int pm03, int obis180) {
+	}
+
+	record Switched(@JsonDeserialize(converter = OnAsOne.class) Double power) {
+	}
+
+	static class OnAsOne extends StdConverter<String, Double> {
+
+		@Override
+		public Double convert(String state) {
+			return state.equals("ON") ? 1.0 : 0.0;
+		}
+
 	}
 
 	static class PrimitiveBean {

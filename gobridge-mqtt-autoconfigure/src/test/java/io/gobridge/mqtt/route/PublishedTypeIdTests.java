@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
@@ -79,7 +80,8 @@ class PublishedTypeIdTests {
 		return Stream
 			.of(new Open(1), COMMANDS.toArray(Command[]::new), typed, filtered, new Box(COMMANDS), List.of(),
 					List.of(new Box(1), Instant.EPOCH, new int[] { 1 }, new char[] { 'a' }), new String[] { "a" },
-					Map.of("a", Map.of("b", 1.5)), List.of(new Existing("existing"), new Repeating("repeating")))
+					Map.of("a", Map.of("b", 1.5)),
+					List.of(new Existing("existing"), new Repeating("repeating"), new Coded(Code.CODED)))
 			.map((payload) -> arguments(payload));
 	}
 
@@ -191,6 +193,18 @@ class PublishedTypeIdTests {
 	@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 	@JsonTypeName("repeating")
 	record Repeating(@JsonInclude(JsonInclude.Include.NON_NULL) String type) {
+	}
+
+	@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
+	@JsonTypeName("coded")
+	record Coded(Code type) {
+	}
+
+	enum Code {
+
+		@JsonProperty("coded")
+		CODED
+
 	}
 
 	record Box(Object value) {

@@ -3,12 +3,14 @@ package io.gobridge.mqtt.route;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import jakarta.persistence.Version;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +61,14 @@ class UnfilledFieldTests {
 			.allSatisfy((read) -> assertThat(read)
 				.extracting("id", "cached", "renamed", "set", "ignored", "listed", "readOnly", "isHidden")
 				.containsExactly("a", 0, 0, 0, 0, 0, 0, false));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "'ENERGY':{'Power':0},'power':1", "'POWER':'OFF'", "'device':4", "'version':'1.4.2'",
+			"'origin':{'x':0}", "'Level':'high','level':0" })
+	void aFieldThatTheClassFillsInItsOwnWayCausesNoRefusal(String members) {
+		Ways.anywhere(APPLICATION, Unpacking.class, "{" + members + ",'id':'a'}")
+			.allSatisfy((read) -> assertThat(read).extracting("id", "power").containsExactly("a", 0.0));
 	}
 
 	@Test
@@ -194,6 +204,41 @@ class UnfilledFieldTests {
 		@JsonIgnore
 		public boolean isHidden() {
 			return this.isHidden;
+		}
+
+	}
+
+	static class Unpacking {
+
+		public String id;
+
+		private double power;
+
+		private int level;
+
+		private String device;
+
+		@Version
+		private long version;
+
+		private final Position origin = new Position();
+
+		@JsonProperty("ENERGY")
+		void unpack(Map<String, Double> energy) {
+			this.power = energy.get("Power");
+		}
+
+		public int getLevel() {
+			return this.level;
+		}
+
+		@JsonProperty("serial")
+		public String getDevice() {
+			return this.device;
+		}
+
+		public Position getOrigin() {
+			return this.origin;
 		}
 
 	}

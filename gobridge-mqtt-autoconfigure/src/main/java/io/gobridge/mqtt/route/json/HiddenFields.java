@@ -4,21 +4,26 @@ import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.gobridge.mqtt.route.payload.PayloadConversion;
 import io.gobridge.mqtt.route.payload.RefusedValueException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.JavaType;
+import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.deser.ValueInstantiator;
 import tools.jackson.databind.introspect.AnnotatedField;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
@@ -34,34 +39,55 @@ import org.springframework.util.StringUtils;
  */
 final class HiddenFields {
 
+	/** The annotations of JPA and Spring Data for fields that no publisher fills. */
+	private static final Set<String> PERSISTENCE = Set.of("GeneratedValue", "Version", "Transient");
+
 	/** The fields, by the {@link Spelling#letters} of their names. */
 	private final Map<String, Hidden> fields = new HashMap<>();
 
+	/** The properties without a field of their own, which may fill any field. */
+	private final List<String> indirect;
+
 	private final ValueInstantiator instantiator;
+
+	private final ObjectMapper mapper;
 
 	/**
 	 * Finds the fields.
 	 * @param ignored whether the class leaves out a member on purpose
 	 */
-	HiddenFields(BeanDescription description, ValueInstantiator instantiator, Predicate<String> ignored) {
+	HiddenFields(BeanDescription description, ValueInstantiator instantiator, ObjectMapper mapper,
+			Predicate<String> ignored) {
 		this.instantiator = instantiator;
-		Map<String, String> settable = new HashMap<>();
+		this.mapper = mapper;
+		Map<String, String> properties = new HashMap<>();
+		Set<String> known = new HashSet<>();
 		for (BeanPropertyDefinition property : description.findProperties()) {
-			if (property.couldDeserialize()) {
-				settable.putIfAbsent(property.getName(), property.getName());
-				settable.put(property.getInternalName(), property.getName());
+			if (property.getMutator() != null) {
+				properties.put(property.getInternalName(), property.getName());
+				known.addAll(List.of(property.getInternalName(), property.getName()));
+			}
+			else if (property.isExplicitlyNamed() && !property.getName().equals(property.getInternalName())) {
+				known.add(property.getInternalName());
 			}
 		}
 		for (AnnotatedField field : description.getClassInfo().fields()) {
 			String name = field.getName();
 			String withoutIs = name.matches("is\\p{Lu}.*") ? StringUtils.uncapitalize(name.substring(2)) : name;
-			if (!settable.containsKey(name) && !ignored.test(name) && !ignored.test(withoutIs) && !field.isTransient()
-					&& !field.hasAnnotation(JsonProperty.class) && !field.hasAnnotation(JsonIgnore.class)
+			String property = properties.remove(properties.containsKey(name) ? name : withoutIs);
+			if (!known.contains(name) && !ignored.test(name) && !ignored.test(withoutIs) && !isLeftOut(field)
 					&& field.getAnnotated().trySetAccessible()) {
 				this.fields.put(Spelling.letters(name),
-						new Hidden(field.getAnnotated(), field.getType(), settable.get(withoutIs)));
+						new Hidden(field.getAnnotated(), field.getType(), ValueKind.of(field.getType()), property));
 			}
 		}
+		this.indirect = List.copyOf(properties.values());
+	}
+
+	private static boolean isLeftOut(AnnotatedField field) {
+		return field.isTransient() || field.hasAnnotation(JsonProperty.class) || field.hasAnnotation(JsonIgnore.class)
+				|| Stream.of(field.getAnnotated().getAnnotations())
+					.anyMatch((annotation) -> PERSISTENCE.contains(annotation.annotationType().getSimpleName()));
 	}
 
 	/** Whether a member has the name of one of the fields, in any spelling. */
@@ -105,8 +131,8 @@ final class HiddenFields {
 	private void check(Hidden hidden, InexactMembers.Member member, Object object, Predicate<String> filled,
 			DeserializationContext context) {
 		Object held = ReflectionUtils.getField(hidden.field, object);
-		if (differs(member, hidden, held, context)
-				&& ((hidden.property != null) ? !filled.test(hidden.property) : isInitial(hidden, held, context))) {
+		if (differs(member, hidden, held, context) && !isFilled(hidden, held, filled, context)
+				&& !isWritten(member, object, context)) {
 			throw new RefusedValueException("a member would be lost, since Jackson does not fill the field "
 					+ hidden.field.getDeclaringClass().getSimpleName() + "." + hidden.field.getName()
 					+ ". Annotate the field with @JsonProperty(\"" + hidden.field.getName()
@@ -121,32 +147,48 @@ final class HiddenFields {
 			return false;
 		}
 		JavaType type = hidden.type;
-		boolean exact = hidden.isNamed(member);
+		// As for a property, an inexact name may have another meaning.
+		boolean meant = hidden.isNamed(member) || hidden.kind.test(member);
 		if (!type.isContainerType() && !type.hasRawClass(String.class)
 				&& !PayloadConversion.isScalar(type.getRawClass())) {
 			// A publisher must not create objects of a class that the application hides.
-			return sent.hasToken(JsonToken.START_OBJECT) || (exact && ObjectUtils.isEmpty(held));
+			return meant && (sent.hasToken(JsonToken.START_OBJECT) || ObjectUtils.isEmpty(held));
 		}
-		RuleContext.findings(context).last = null;
 		try {
 			return !Objects.deepEquals(context.readValue(sent, type), held);
 		}
 		catch (RuntimeException ex) {
-			// As for a property, an inexact name may have another meaning.
-			return exact || type.isPrimitive() || !InexactMembers.showsOtherMeaning(ex, member, context);
+			return meant;
 		}
 	}
 
-	/** Whether no constructor parameter or setter of another name has filled a field. */
-	private boolean isInitial(Hidden hidden, @Nullable Object held, DeserializationContext context) {
+	/**
+	 * Whether a constructor parameter or setter of another name may have filled a field.
+	 */
+	private boolean isFilled(Hidden hidden, @Nullable Object held, Predicate<String> filled,
+			DeserializationContext context) {
+		if (hidden.property != null) {
+			return filled.test(hidden.property);
+		}
 		if (ObjectUtils.isEmpty(held) || isZero(hidden.field, held)) {
-			return true;
+			return !(hidden.type.isContainerType() && held != null) && this.indirect.stream().anyMatch(filled);
 		}
 		if (this.instantiator.canCreateFromObjectWith() || !this.instantiator.canCreateUsingDefault()) {
+			return true;
+		}
+		return !hidden.isConstant() && !Objects.deepEquals(held,
+				ReflectionUtils.getField(hidden.field, this.instantiator.createUsingDefault(context)));
+	}
+
+	/** Whether the application would publish the object with just this member. */
+	private boolean isWritten(InexactMembers.Member member, Object object, DeserializationContext context) {
+		try {
+			return context.readTree(member.value.asParserOnFirstToken(context))
+				.equals(this.mapper.readTree(this.mapper.writeValueAsBytes(object)).path(member.name));
+		}
+		catch (JacksonException ex) {
 			return false;
 		}
-		return hidden.isConstant() || Objects.deepEquals(held,
-				ReflectionUtils.getField(hidden.field, this.instantiator.createUsingDefault(context)));
 	}
 
 	/** Whether a field is primitive, and its value is 0 or false. */
@@ -155,7 +197,8 @@ final class HiddenFields {
 	}
 
 	/** A field, with the name of the property that fills it, if one is known. */
-	private record Hidden(Field field, JavaType type, @Nullable String property) {
+	private record Hidden(Field field, JavaType type, Predicate<InexactMembers.Member> kind,
+			@Nullable String property) {
 
 		boolean isConstant() {
 			return Modifier.isFinal(this.field.getModifiers()) && !this.type.isContainerType();

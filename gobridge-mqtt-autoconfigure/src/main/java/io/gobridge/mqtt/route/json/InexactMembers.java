@@ -7,31 +7,19 @@ import java.util.Map;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.gobridge.mqtt.route.payload.RefusedValueException;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
-import tools.jackson.core.exc.InputCoercionException;
-import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.deser.SettableBeanProperty;
 import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.util.TokenBuffer;
 
-import org.springframework.core.NestedExceptionUtils;
-
 /**
  * Decides which properties the inexactly named members of one object fill. Such a member
- * has another meaning if its value is of another kind than its property. Trying each
- * value would read it twice, so that is done only once a payload has failed.
+ * has another meaning if a property cannot read its value, and that value is of another
+ * {@link ValueKind}.
  */
 final class InexactMembers {
-
-	/** The attribute of a reader that tries each value first. */
-	static final Object TRIALS = new Object();
-
-	/** Each level of trials reads the levels below it twice. */
-	private static final int MAX_TRIAL_DEPTH = 6;
 
 	final List<Member> all = new ArrayList<>();
 
@@ -57,7 +45,7 @@ final class InexactMembers {
 					continue;
 				}
 				this.findings.renamed = true;
-				if (!fits(this.names.readers.get(index), member, source)) {
+				if (!fits(member, index, source)) {
 					unreadable.put(index, member);
 					continue;
 				}
@@ -90,7 +78,7 @@ final class InexactMembers {
 			return true;
 		}
 		String property = this.names.properties.get(index);
-		if (Spelling.splitsNumber(member.name) && !Spelling.splitsNumber(property)) {
+		if (Spelling.maySplitNumber(member.name, property)) {
 			throw new RefusedValueException("a member would fill the property '" + property
 					+ "', but may have another number in its name, as ch1_2 has beside ch12. "
 					+ "Name it with @JsonProperty or @JsonIgnoreProperties");
@@ -99,41 +87,25 @@ final class InexactMembers {
 		return false;
 	}
 
-	private boolean fits(@Nullable SettableBeanProperty property, Member member, JsonParser source) {
-		if (this.context.getAttribute(TRIALS) == null || property == null || RuleContext
-			.replays(this.context) >= MAX_TRIAL_DEPTH || (property.hasValueTypeDeserializer()
-					&& property.getValueTypeDeserializer().getTypeInclusion() == JsonTypeInfo.As.EXTERNAL_PROPERTY)) {
+	private boolean fits(Member member, int index, JsonParser source) {
+		SettableBeanProperty property = this.names.readers.get(index);
+		if (property == null || this.names.kinds.get(index).test(member) || (property.hasValueTypeDeserializer()
+				&& property.getValueTypeDeserializer().getTypeInclusion() == JsonTypeInfo.As.EXTERNAL_PROPERTY)) {
 			return true;
 		}
+		// The application may have a deserializer for values of another kind.
 		JsonParser value = RuleContext.replay(member.value, source, this.context);
-		this.findings.last = null;
 		try {
 			property.deserialize(value, this.context);
 			return true;
 		}
 		catch (RuntimeException ex) {
-			return !showsOtherMeaning(ex, member, this.context);
+			// A fault of the class says nothing about the member.
+			return ex instanceof InvalidDefinitionException;
 		}
 		finally {
 			RuleContext.endReplay(this.context);
 		}
-	}
-
-	/**
-	 * Whether a value has just failed since it is of another kind, as "ON" is for a
-	 * number. One of the right kind, such as 21.9 for an integer or a list with one bad
-	 * element, would be lost if it were left out.
-	 */
-	static boolean showsOtherMeaning(RuntimeException failure, Member member, DeserializationContext context) {
-		Throwable cause = NestedExceptionUtils.getMostSpecificCause(failure);
-		if ((cause instanceof RefusedValueException refusal && !refusal.isOfOtherKind())
-				|| cause instanceof InputCoercionException || cause instanceof InvalidDefinitionException
-				|| cause instanceof StreamConstraintsException) {
-			return false;
-		}
-		MemberParser object = RuleContext.findings(context).last;
-		return (object != null) ? member.value.firstToken() == JsonToken.START_OBJECT && object.isUnmatched()
-				: !(failure instanceof JacksonException jackson) || jackson.getPath().isEmpty();
 	}
 
 	/** A member with its buffered value. */
@@ -141,14 +113,24 @@ final class InexactMembers {
 
 		final String name;
 
+		/** The first token of the value. */
+		final JsonToken token;
+
+		/** The value if it is a string, and otherwise empty. */
+		final String text;
+
 		final TokenBuffer value;
 
 		/** The index of the property that the member fills, or negative. */
 		int property = MemberNames.UNKNOWN;
 
-		Member(String name, TokenBuffer value) {
-			this.name = name;
-			this.value = value;
+		/** Reads a member from a parser that is at its name. */
+		Member(JsonParser parser, DeserializationContext context) {
+			this.name = parser.currentName();
+			this.value = context.bufferForInputBuffering(parser);
+			this.token = parser.nextToken();
+			this.text = (this.token == JsonToken.VALUE_STRING) ? parser.getString() : "";
+			this.value.copyCurrentStructure(parser);
 		}
 
 	}

@@ -3,9 +3,12 @@ package io.gobridge.mqtt.route.json;
 import java.util.ArrayList;
 import java.util.List;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import io.gobridge.mqtt.route.payload.RefusedValueException;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.databind.BeanProperty;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
@@ -23,6 +26,13 @@ final class ListRule extends DelegatingDeserializer {
 	@Override
 	protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> deserializer) {
 		return new ListRule(deserializer);
+	}
+
+	@Override
+	public ValueDeserializer<?> createContextual(DeserializationContext context, @Nullable BeanProperty property) {
+		ValueDeserializer<?> list = super.createContextual(context, property);
+		return (findFormatFeature(context, property, handledType(),
+				JsonFormat.Feature.ACCEPT_SINGLE_VALUE_AS_ARRAY) != null) ? list.getDelegatee() : list;
 	}
 
 	@Override
@@ -58,12 +68,10 @@ final class ListRule extends DelegatingDeserializer {
 			MemberParser element = findings.last;
 			if ((element != null) ? element.isUnmatched() || !nested.stream().allMatch(element::hasUsed)
 					: !nested.isEmpty()) {
-				String refusal = "an object is neither an array nor one of its elements"
+				throw new RefusedValueException("an object is neither an array nor one of its elements"
 						+ ((element != null) ? ", which have " + element.names.describe() : "")
 						+ ". Declare a type with the publisher's nesting. If it is one element, set "
-						+ "spring.jackson.deserialization.accept-single-value-as-array=true";
-				throw nested.isEmpty() ? RefusedValueException.ofOtherKind(refusal)
-						: new RefusedValueException(refusal);
+						+ "spring.jackson.deserialization.accept-single-value-as-array=true");
 			}
 			return list;
 		}

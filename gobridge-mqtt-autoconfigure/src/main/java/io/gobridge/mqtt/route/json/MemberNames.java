@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.PropertyName;
 import tools.jackson.databind.deser.SettableBeanProperty;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
@@ -39,6 +41,9 @@ final class MemberNames {
 
 	/** Jackson's reader of each property, by its index. An unwrapped one has none. */
 	final List<@Nullable SettableBeanProperty> readers = new ArrayList<>();
+
+	/** The {@link ValueKind} of each property, by its index. */
+	final List<Predicate<InexactMembers.Member>> kinds = new ArrayList<>();
 
 	final HiddenFields hidden;
 
@@ -74,7 +79,7 @@ final class MemberNames {
 	private final Map<String, String> foreign;
 
 	MemberNames(BeanDeserializerBase bean, BeanDescription description, DeserializationContext context,
-			Set<String> ignoredHere) {
+			Set<String> ignoredHere, ObjectMapper mapper) {
 		DeserializationConfig config = context.getConfig();
 		this.type = description.getBeanClass();
 		this.takesAny = bean.hasAnySetter();
@@ -98,7 +103,7 @@ final class MemberNames {
 		JsonIncludeProperties.Value inclusions = config.getDefaultPropertyInclusions(this.type,
 				description.getClassInfo());
 		Set<String> included = (inclusions != null) ? inclusions.getIncluded() : null;
-		this.hidden = new HiddenFields(description, bean.getValueInstantiator(),
+		this.hidden = new HiddenFields(description, bean.getValueInstantiator(), mapper,
 				(name) -> this.takesAny || ignores(name) || (included != null && !included.contains(name)));
 		this.plain = ignoredHere.isEmpty() ? PlainObjectReader.of(bean, this.properties, context) : null;
 	}
@@ -109,6 +114,7 @@ final class MemberNames {
 			int index = this.properties.size();
 			this.properties.add(name);
 			this.readers.add(reader);
+			this.kinds.add((reader != null) ? ValueKind.of(reader.getType()) : (member) -> true);
 			this.spellings
 				.add(Stream.concat(Stream.of(name), aliases.stream().map(PropertyName::getSimpleName)).toList());
 			this.spellings.get(index).forEach((each) -> {

@@ -176,14 +176,12 @@ final class MemberParser extends JsonParserDelegate {
 		rest.writeStartObject();
 		InexactMembers inexact = new InexactMembers(this.names, this.context);
 		for (; parser.hasToken(JsonToken.PROPERTY_NAME); parser.nextToken()) {
-			String member = parser.currentName();
-			TokenBuffer target = rest;
-			if (isInexact(member)) {
-				target = this.context.bufferForInputBuffering(parser);
-				inexact.all.add(new InexactMembers.Member(member, target));
-				parser.nextToken();
+			if (isInexact(parser.currentName())) {
+				inexact.all.add(new InexactMembers.Member(parser, this.context));
 			}
-			target.copyCurrentStructure(parser);
+			else {
+				rest.copyCurrentStructure(parser);
+			}
 		}
 		inexact.assign(this.filled, parser);
 		for (InexactMembers.Member member : inexact.all) {

@@ -11,6 +11,7 @@ import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.BeanProperty;
 import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.bean.BeanDeserializer;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
@@ -24,6 +25,8 @@ final class MemberRule extends DelegatingDeserializer {
 
 	private final BeanDescription description;
 
+	private final ObjectMapper mapper;
+
 	/** The members that the referring property ignores. */
 	private final Set<String> ignored;
 
@@ -32,14 +35,16 @@ final class MemberRule extends DelegatingDeserializer {
 	 */
 	private @Nullable MemberNames names;
 
-	private MemberRule(ValueDeserializer<?> bean, BeanDescription description, Set<String> ignored) {
+	private MemberRule(ValueDeserializer<?> bean, BeanDescription description, ObjectMapper mapper,
+			Set<String> ignored) {
 		super(bean);
 		this.ignored = ignored;
 		this.description = description;
+		this.mapper = mapper;
 	}
 
-	static ValueDeserializer<?> around(BeanDeserializerBase bean, BeanDescription description) {
-		MemberRule rule = new MemberRule(bean, description, Set.of());
+	static ValueDeserializer<?> around(BeanDeserializerBase bean, BeanDescription description, ObjectMapper mapper) {
+		MemberRule rule = new MemberRule(bean, description, mapper, Set.of());
 		return (ClassUtils.isInnerClass(description.getBeanClass()) && bean instanceof BeanDeserializer inner)
 				? new OfInnerClass(inner, rule) : rule;
 	}
@@ -50,7 +55,8 @@ final class MemberRule extends DelegatingDeserializer {
 	}
 
 	private ValueDeserializer<?> with(ValueDeserializer<?> bean, Set<String> ignored) {
-		return (bean instanceof BeanDeserializerBase) ? new MemberRule(bean, this.description, ignored) : bean;
+		return (bean instanceof BeanDeserializerBase) ? new MemberRule(bean, this.description, this.mapper, ignored)
+				: bean;
 	}
 
 	@Override
@@ -83,7 +89,8 @@ final class MemberRule extends DelegatingDeserializer {
 	private Object read(JsonParser parser, DeserializationContext context, @Nullable Object merged) {
 		MemberNames names = this.names;
 		if (names == null) {
-			names = new MemberNames((BeanDeserializerBase) this._delegatee, this.description, context, this.ignored);
+			names = new MemberNames((BeanDeserializerBase) this._delegatee, this.description, context, this.ignored,
+					this.mapper);
 			this.names = names;
 		}
 		JsonToken token = parser.currentToken();

@@ -115,8 +115,7 @@ final class NumberRule extends DelegatingDeserializer {
 		catch (InvalidFormatException | StreamReadException ex) {
 			if (this.kind == Kind.OCTETS && token == JsonToken.VALUE_STRING
 					&& !(ex instanceof UnexpectedEndOfInputException)) {
-				throw RefusedValueException
-					.ofOtherKind("text for bytes is not Base64. For another notation, declare a String");
+				throw new RefusedValueException("text for bytes is not Base64. For another notation, declare a String");
 			}
 			throw ex;
 		}

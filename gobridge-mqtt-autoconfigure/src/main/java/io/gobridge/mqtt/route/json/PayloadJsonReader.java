@@ -40,7 +40,7 @@ final class PayloadJsonReader {
 
 	/** Returns the value, which may be {@link Reinterpreted}. */
 	@Nullable Object read(byte[] payload) {
-		Object value = read(this.jackson, payload);
+		Object value = this.jackson.readValue(payload);
 		if (!(value instanceof RuleContext.Findings found)) {
 			return value;
 		}
@@ -69,22 +69,13 @@ final class PayloadJsonReader {
 	private @Nullable Object read(byte[] payload, Purpose purpose, @Nullable Object otherwise) {
 		ObjectReader reader = this.jackson.withAttribute(Purpose.class, purpose);
 		try {
-			Object value = read(
-					this.adjustsOffsets ? reader.with(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE) : reader,
-					payload);
+			Object value = (this.adjustsOffsets ? reader.with(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+					: reader)
+				.readValue(payload);
 			return (value instanceof RuleContext.Findings found) ? found.value : value;
 		}
 		catch (JacksonException | RefusedValueException ex) {
 			return otherwise;
-		}
-	}
-
-	private static @Nullable Object read(ObjectReader reader, byte[] payload) {
-		try {
-			return reader.readValue(payload);
-		}
-		catch (RuleContext.NeedsTrials ex) {
-			return reader.withAttribute(InexactMembers.TRIALS, true).readValue(payload);
 		}
 	}
 

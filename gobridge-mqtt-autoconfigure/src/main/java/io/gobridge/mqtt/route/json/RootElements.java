@@ -100,7 +100,8 @@ final class RootElements {
 				// An element may have its id in a property, and would then repeat it.
 				if (ids.getTypeInclusion() == JsonTypeInfo.As.PROPERTY
 						&& property.getName().equals(ids.getPropertyName())) {
-					return (value) -> String.valueOf(property.getMember().getValue(value))
+					return (value) -> this.mapper.valueToTree(property.getMember().getValue(value))
+						.asString("")
 						.equals(ids.getTypeIdResolver().idFromValue(this.mapper._serializationContext(), value))
 								? Kind.OTHER : Kind.TYPED;
 				}

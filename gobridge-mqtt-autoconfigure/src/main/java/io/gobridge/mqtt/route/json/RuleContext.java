@@ -64,11 +64,6 @@ final class RuleContext extends DeserializationContextExt {
 		return parser;
 	}
 
-	/** The number of replays that are open, one within the other. */
-	static int replays(DeserializationContext context) {
-		return (context instanceof RuleContext rules && rules.replaced != null) ? rules.replaced.size() : 0;
-	}
-
 	static void endReplay(DeserializationContext context) {
 		if (context instanceof RuleContext rules && rules.replaced != null) {
 			rules._parser = rules.replaced.pop();
@@ -80,12 +75,7 @@ final class RuleContext extends DeserializationContextExt {
 	public @Nullable Object readRootValue(JsonParser parser, JavaType type, ValueDeserializer<Object> deserializer,
 			@Nullable Object valueToUpdate) {
 		Findings found = this.findings;
-		try {
-			found.value = super.readRootValue(parser, type, deserializer, valueToUpdate);
-		}
-		catch (RuntimeException ex) {
-			throw (found.renamed && getAttribute(InexactMembers.TRIALS) == null) ? new NeedsTrials() : ex;
-		}
+		found.value = super.readRootValue(parser, type, deserializer, valueToUpdate);
 		if (parser.nextToken() != null) {
 			throw new RefusedValueException("it has more than one document. Send each in its own message, or an array");
 		}
@@ -94,22 +84,11 @@ final class RuleContext extends DeserializationContextExt {
 		if (unmatched != null && found.value != null && deserializer instanceof MemberRule
 				&& isEnabled(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
 				&& unmatched.hasOnlyZeros(found.value)) {
-			throw new RefusedValueException(
-					"no member matches " + unmatched.describe() + ", so each would be 0 or false. "
-							+ "To handle such an object, declare Boolean, Integer or Double, and check for null");
+			throw new RefusedValueException("no member matches a property, so all would be 0 or false: there are "
+					+ unmatched.describe()
+					+ ". To handle such an object, declare properties as Boolean, Integer or Double, and check for null");
 		}
 		return (found.retimed || found.renamed || found.sameLetters || unmatched != null) ? found : found.value;
-	}
-
-	/** A payload with inexact names has failed, so their values have to be tried. */
-	static final class NeedsTrials extends RuntimeException {
-
-		private static final long serialVersionUID = 1L;
-
-		NeedsTrials() {
-			super(null, null, false, false);
-		}
-
 	}
 
 	/** What the rules have found in one payload. */

@@ -1,16 +1,17 @@
 package io.gobridge.mqtt.route.json;
 
 import java.util.Locale;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Compares a member's name with that of a property or field. */
 final class Spelling {
 
-	/** A separator is between words unless it is at an end, or inside a number. */
-	private static final Pattern BETWEEN_WORDS = Pattern.compile("(?<=[^\\d_])_++(?!$)|(?<=\\d)_++(?=\\D)");
-
-	/** The 1_2 of ch1_2 may mean 12, whereas the 1_0 of pm1_0 means 1.0. */
-	private static final Pattern SPLIT_NUMBER = Pattern.compile("\\d[_-]++[1-9]");
+	/**
+	 * Two digits that are another number without their separator, as in ch1_2 and ch12.
+	 * Sensors write PM2.5 and PM0.3 in both ways.
+	 */
+	private static final Pattern SPLIT_NUMBER = Pattern.compile("(?<!\\d[_-]?)(?!2[_-]5)([1-9])[_-](\\d)(?![_-]?\\d)");
 
 	private Spelling() {
 	}
@@ -29,33 +30,31 @@ final class Spelling {
 		return letters.length() > 2 && !member.startsWith("_") && !member.startsWith("-");
 	}
 
-	/** Whether two names with the same letters also have the same words. */
-	static boolean haveSameWords(String one, String other) {
-		return (isPlain(one) && isPlain(other)) || words(one).equals(words(other));
-	}
-
-	static boolean splitsNumber(String name) {
-		return SPLIT_NUMBER.matcher(name).find();
-	}
-
 	/**
-	 * Whether no separator is at an end or follows a digit. Spares most names a regex.
+	 * Whether a member has the words of a name with the same letters. A name may have a
+	 * further "_" at an end, as long_ has to avoid the keyword.
 	 */
-	private static boolean isPlain(String name) {
-		for (int i = 0; i < name.length(); i++) {
-			if ((name.charAt(i) == '_' || name.charAt(i) == '-')
-					&& (i == 0 || i == name.length() - 1 || Character.isDigit(name.charAt(i - 1)))) {
-				return false;
+	static boolean haveSameWords(String member, String name) {
+		return member.endsWith("-") == name.endsWith("-") && !name.startsWith("-")
+				&& (!member.endsWith("_") || name.endsWith("_")) && splitNumber(member).equals(splitNumber(name));
+	}
+
+	/** Whether a member may split a name's number. The 1_0 of pm1_0 only means 1.0. */
+	static boolean maySplitNumber(String member, String name) {
+		String digits = splitNumber(member);
+		return !digits.isEmpty() && !digits.endsWith("0") && splitNumber(name).isEmpty();
+	}
+
+	/** Returns the digits of a split number, or an empty string. */
+	private static String splitNumber(String name) {
+		// The loop spares most names the regex.
+		for (int i = 1; i < name.length(); i++) {
+			if ((name.charAt(i) == '_' || name.charAt(i) == '-') && Character.isDigit(name.charAt(i - 1))) {
+				Matcher split = SPLIT_NUMBER.matcher(name);
+				return split.find() ? split.group(1) + split.group(2) : "";
 			}
 		}
-		return true;
-	}
-
-	private static String words(String name) {
-		// Air sensors write PM2.5 in both ways, and there is no PM25.
-		return BETWEEN_WORDS.matcher(name.toLowerCase(Locale.ROOT).replace('-', '_'))
-			.replaceAll("")
-			.replace("pm2_5", "pm25");
+		return "";
 	}
 
 }

@@ -145,7 +145,8 @@ final class UnreadableTypes {
 
 	private static boolean takesArguments(ValueInstantiator creator) {
 		return creator.canCreateFromObjectWith() || creator.canCreateUsingDelegate()
-				|| creator.canCreateUsingArrayDelegate();
+				|| creator.canCreateUsingArrayDelegate() || creator.canCreateFromString() || creator.canCreateFromInt()
+				|| creator.canCreateFromLong() || creator.canCreateFromDouble() || creator.canCreateFromBoolean();
 	}
 
 	private static boolean canFill(BeanDeserializerBase bean) {

@@ -103,7 +103,7 @@ final class ValueRules extends ValueDeserializerModifier {
 			return refusing;
 		}
 		if (deserializer instanceof BeanDeserializerBase bean) {
-			return MemberRule.around(bean, description.get());
+			return MemberRule.around(bean, description.get(), this.mapper);
 		}
 		if (!isJacksons(deserializer)) {
 			return deserializer;

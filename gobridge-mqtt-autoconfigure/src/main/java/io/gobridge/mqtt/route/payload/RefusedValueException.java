@@ -13,28 +13,9 @@ public final class RefusedValueException extends RuntimeException {
 
 	private static final long serialVersionUID = 1L;
 
-	private final boolean otherKind;
-
 	/** Takes a clause without an initial capital, followed by the remedy. */
 	public RefusedValueException(String message) {
-		this(message, false);
-	}
-
-	private RefusedValueException(String message, boolean otherKind) {
 		super(message, null, false, false);
-		this.otherKind = otherKind;
-	}
-
-	/**
-	 * Refuses a value that is not even of its type's kind, such as 230 for a boolean.
-	 * Under an inexact name, it has another meaning.
-	 */
-	public static RefusedValueException ofOtherKind(String message) {
-		return new RefusedValueException(message, true);
-	}
-
-	public boolean isOfOtherKind() {
-		return this.otherKind;
 	}
 
 	/** Returns the message of the refusal that has caused a failure, if one has. */

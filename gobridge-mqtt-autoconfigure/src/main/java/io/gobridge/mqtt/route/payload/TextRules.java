@@ -140,14 +140,13 @@ public final class TextRules {
 	/** Refuses a whole number other than 0 and 1 for a boolean. */
 	public static void checkBoolean(String text) {
 		if (!text.equals("0") && !text.equals("1") && INTEGER.matcher(text).matches()) {
-			throw RefusedValueException
-				.ofOtherKind("a number other than 0 and 1 is neither true nor false. Declare an int");
+			throw new RefusedValueException("a number other than 0 and 1 is neither true nor false. Declare an int");
 		}
 	}
 
 	/** The refusal of a number for an enum that has no codes. */
 	public static RefusedValueException ambiguousPosition(Class<?> type) {
-		return RefusedValueException.ofOtherKind("a number could stand for any constant of " + type.getSimpleName()
+		return new RefusedValueException("a number could stand for any constant of " + type.getSimpleName()
 				+ ". For JSON, declare their codes with @JsonValue, or ask for positions with @JsonFormat(shape = NUMBER). "
 				+ "For other text, add a Converter bean");
 	}
