@@ -403,8 +403,10 @@
 			<scope>test</scope>
 		</dependency>
 		<dependency>
+			<!-- Boot 4.0 manages no version of it. -->
 			<groupId>com.google.protobuf</groupId>
 			<artifactId>protobuf-java</artifactId>
+			<version>4.36.2</version>
 			<scope>test</scope>
 		</dependency>
 		<dependency>
