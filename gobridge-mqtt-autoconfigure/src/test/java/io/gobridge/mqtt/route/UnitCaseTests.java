@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.route;
 
 import java.util.List;
+import java.util.Locale;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import org.junit.jupiter.api.AutoClose;
@@ -8,6 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.core.convert.converter.Converter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -57,6 +60,22 @@ class UnitCaseTests {
 			assertThat(Carrier.BARE.read(anyCase, Unit.class, "mW")).isEqualTo(Unit.MW);
 			assertThat(Carrier.RECORD.read(unknownAsNull, Unit.class, "'mW'")).isNull();
 		}
+	}
+
+	@Test
+	void aConverterReadsTheWordOfATopic() throws Exception {
+		try (PayloadApplication application = new PayloadApplication(List.of(AnyCase.class))) {
+			assertThat(Carrier.TOPIC_VARIABLE.read(application, Unit.class, "mW")).isEqualTo(Unit.MW);
+		}
+	}
+
+	static class AnyCase implements Converter<String, Unit> {
+
+		@Override
+		public Unit convert(String word) {
+			return Unit.valueOf(word.toUpperCase(Locale.ROOT));
+		}
+
 	}
 
 	enum Unit {

@@ -164,7 +164,7 @@ public final class TextRules {
 	public static RefusedValueException ambiguousUnit(Class<?> type) {
 		return new RefusedValueException("a value differs from a constant of " + type.getSimpleName()
 				+ " in a letter case that can change a unit, as in mW and MW. Add a constant with that spelling, or map "
-				+ "it with @JsonAlias, or with a Converter bean outside the payload");
+				+ "it with @JsonAlias. For a topic variable or user property, add a Converter bean");
 	}
 
 	/** The refusal of text that matches several constants if case is ignored. */
