@@ -98,6 +98,8 @@ class PayloadClassRecipeTests extends DeviceFixture {
 
 		public double celsius;
 
+		public int battery;
+
 		@Override
 		public String toString() {
 			return "field " + this.celsius;
@@ -106,6 +108,8 @@ class PayloadClassRecipeTests extends DeviceFixture {
 	}
 
 	static class WithSetter {
+
+		public int battery;
 
 		private double celsius;
 

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.route;
 import java.nio.file.Path;
 import java.util.List;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Reads what devices write into random records, beans and Lombok classes. The system
  * property {@code payloads.seed} chooses other classes and messages.
  */
+@Tag("slow")
 class KnownValueComparisonTests {
 
 	@Test

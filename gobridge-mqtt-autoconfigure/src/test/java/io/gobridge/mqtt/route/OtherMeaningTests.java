@@ -55,8 +55,9 @@ class OtherMeaningTests {
 
 	@Test
 	void aNumberIsNoSwitchAndAWordNoList() {
-		Ways.anywhere(APPLICATION, Device.class, "{'Relay':230,'Mode':2,'Plugs':'none','Time':'noon','Level':1}")
-			.allSatisfy((device) -> assertThat(device).isEqualTo(new Device(null, null, null, 1, null)));
+		Ways.anywhere(APPLICATION, Device.class,
+				"{'Relay':230,'Mode':2,'Plugs':'none','Tags':'none','Time':'noon','Level':1}")
+			.allSatisfy((device) -> assertThat(device).isEqualTo(new Device(null, null, null, null, 1, null)));
 	}
 
 	@ParameterizedTest
@@ -139,7 +140,7 @@ class OtherMeaningTests {
 
 	}
 
-	record Device(Boolean relay, Carrier.Power mode, List<Plug> plugs, Integer level, Date time) {
+	record Device(Boolean relay, Carrier.Power mode, List<Plug> plugs, List<String> tags, Integer level, Date time) {
 	}
 
 	record Primitive(double power) {

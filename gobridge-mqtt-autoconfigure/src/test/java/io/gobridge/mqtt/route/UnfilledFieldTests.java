@@ -90,6 +90,7 @@ class UnfilledFieldTests {
 	@Test
 	void aForeignObjectIsNotReadAsZeros() {
 		Ways.atRoot(APPLICATION, Door.class, OFFLINE).areRefused("locked", "Door", "Boolean");
+		Ways.atRoot(APPLICATION, Gauge.class, "{'LEVEL':'unknown'}").areRefused("Gauge", "0 or false");
 	}
 
 	@ParameterizedTest
@@ -259,6 +260,12 @@ class UnfilledFieldTests {
 		public boolean locked;
 
 		public int angle;
+
+	}
+
+	static class Gauge {
+
+		double level;
 
 	}
 

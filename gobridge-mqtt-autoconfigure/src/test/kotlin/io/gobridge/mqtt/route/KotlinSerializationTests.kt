@@ -4,9 +4,11 @@ import kotlinx.serialization.SerialName
 import kotlinx.serialization.Serializable
 import org.assertj.core.api.Assertions.assertThat
 import org.assertj.core.api.Assertions.assertThatExceptionOfType
+import org.junit.jupiter.api.Tag
 import org.junit.jupiter.api.Test
 
 /** Tests payload classes that were written for kotlinx.serialization. */
+@Tag("slow")
 class KotlinSerializationTests {
 
 	@Test

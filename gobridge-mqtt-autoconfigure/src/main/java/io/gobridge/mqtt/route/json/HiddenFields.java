@@ -122,7 +122,7 @@ final class HiddenFields {
 			if (hidden != null && hidden.field.getDeclaringClass().isInstance(object)
 					&& (hidden.isNamed(member) || members.stream().noneMatch(hidden::isNamed))) {
 				check(hidden, member, object, filled, context);
-				matched |= !hidden.isConstant();
+				matched |= !hidden.isConstant() && hidden.isMeantBy(member);
 			}
 		}
 		return matched;
@@ -147,8 +147,7 @@ final class HiddenFields {
 			return false;
 		}
 		JavaType type = hidden.type;
-		// As for a property, an inexact name may have another meaning.
-		boolean meant = hidden.isNamed(member) || hidden.kind.test(member);
+		boolean meant = hidden.isMeantBy(member);
 		if (!type.isContainerType() && !type.hasRawClass(String.class)
 				&& !PayloadConversion.isScalar(type.getRawClass())) {
 			// A publisher must not create objects of a class that the application hides.
@@ -202,6 +201,11 @@ final class HiddenFields {
 
 		boolean isConstant() {
 			return Modifier.isFinal(this.field.getModifiers()) && !this.type.isContainerType();
+		}
+
+		/** As for a property, an inexact name may have another meaning. */
+		boolean isMeantBy(InexactMembers.Member member) {
+			return isNamed(member) || this.kind.test(member);
 		}
 
 		boolean isNamed(InexactMembers.Member member) {

@@ -116,7 +116,7 @@ final class InexactMembers {
 		/** The first token of the value. */
 		final JsonToken token;
 
-		/** The value if it is a string, and otherwise empty. */
+		/** The value if it is a string or an integer, and otherwise empty. */
 		final String text;
 
 		final TokenBuffer value;
@@ -129,7 +129,8 @@ final class InexactMembers {
 			this.name = parser.currentName();
 			this.value = context.bufferForInputBuffering(parser);
 			this.token = parser.nextToken();
-			this.text = (this.token == JsonToken.VALUE_STRING) ? parser.getString() : "";
+			this.text = (this.token == JsonToken.VALUE_STRING || this.token == JsonToken.VALUE_NUMBER_INT)
+					? parser.getString() : "";
 			this.value.copyCurrentStructure(parser);
 		}
 

@@ -23,6 +23,8 @@ final class ValueKind {
 	/** A number, which may have a decimal comma or a unit. */
 	private static final Pattern NUMBER = Pattern.compile("\\s*+[-+]?\\d++([.,]\\d++)?\\D*+");
 
+	private static final List<String> FLAGS = List.of("0", "1", "true", "false");
+
 	private ValueKind() {
 	}
 
@@ -31,7 +33,7 @@ final class ValueKind {
 			return of(type.getContentType());
 		}
 		if (type.isCollectionLikeType() || type.isArrayType()) {
-			return of(type.getContentType()).or((member) -> member.token.isStructStart());
+			return (member) -> member.token.isStructStart();
 		}
 		Class<?> raw = ClassUtils.resolvePrimitiveIfNecessary(type.getRawClass());
 		if (raw == Object.class || TreeNode.class.isAssignableFrom(raw)) {
@@ -41,7 +43,7 @@ final class ValueKind {
 			return (member) -> member.token.isScalarValue();
 		}
 		if (raw == Boolean.class) {
-			return (member) -> member.token.isBoolean();
+			return (member) -> member.token.isBoolean() || FLAGS.contains(member.text);
 		}
 		if (Number.class.isAssignableFrom(raw)) {
 			return (member) -> member.token.isNumeric() || NUMBER.matcher(member.text).matches();
