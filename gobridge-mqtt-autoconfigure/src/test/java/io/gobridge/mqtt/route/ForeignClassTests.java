@@ -2,7 +2,6 @@ package io.gobridge.mqtt.route;
 
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
-import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,10 +13,7 @@ import java.time.LocalTime;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
-
-import javax.tools.ToolProvider;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
@@ -189,11 +185,6 @@ class ForeignClassTests {
 	}
 
 	private static URLClassLoader compileWithLombok(Path directory, int... versions) throws Exception {
-		StringBuilder config = new StringBuilder("config.stopBubbling = true\n");
-		for (int version : versions) {
-			config.append("lombok.jacksonized.jacksonVersion += ").append(version).append('\n');
-		}
-		Files.writeString(directory.resolve("lombok.config"), config, StandardCharsets.UTF_8);
 		Path source = Files.writeString(directory.resolve("Built.java"),
 				"""
 						import lombok.*;
@@ -214,34 +205,20 @@ class ForeignClassTests {
 						@Builder @Jacksonized record Component(String room) { }
 						""",
 				StandardCharsets.UTF_8);
-		assertThat(ToolProvider.getSystemJavaCompiler()
-			.run(null, null, null, "-parameters", "-processor",
-					"lombok.launch.AnnotationProcessorHider$AnnotationProcessor", "-cp",
-					System.getProperty("java.class.path"), "-d", directory.toString(), source.toString()))
-			.isZero();
-		return new URLClassLoader(new URL[] { directory.toUri().toURL() }, ForeignClassTests.class.getClassLoader());
+		return Lombok.compile(source, versions);
 	}
 
 	private static void assertReadsRoom(Class<?> type) {
-		assertThat(ways(APPLICATION, type, "{'room':'hall'}"))
-			.allSatisfy((way) -> assertThat(way.call()).asString().contains("room=hall"));
-	}
-
-	/** The readings of a payload alone, in a batch and as CBOR. */
-	static List<Callable<Object>> ways(PayloadApplication application, Class<?> type, String json) {
-		return List.of(() -> application.convert(type, json), () -> Carrier.batch(application, type, json),
-				() -> application.convert(type, Carrier.cbor(json)));
+		Ways.atRoot(APPLICATION, type, "{'room':'hall'}")
+			.allSatisfy((read) -> assertThat(read).asString().contains("room=hall"));
 	}
 
 	private static void assertRead(PayloadApplication application, Class<?> type, String json, Object expected) {
-		assertThat(ways(application, type, json)).allSatisfy((way) -> assertThat(way.call()).isEqualTo(expected));
+		Ways.atRoot(application, type, json).allSatisfy((read) -> assertThat(read).isEqualTo(expected));
 	}
 
 	private static void assertRefused(Class<?> type, String json, String... words) {
-		assertThat(ways(APPLICATION, type, json))
-			.allSatisfy((way) -> assertThatExceptionOfType(MqttConversionException.class).isThrownBy(way::call)
-				.withMessageContainingAll(words)
-				.withMessageNotContainingAny("12.5", "22.9"));
+		Ways.atRoot(APPLICATION, type, json).areRefused(words).hide("12.5", "22.9");
 	}
 
 	static void assertStartFails(PayloadApplication application, Class<?> type, String... words) {

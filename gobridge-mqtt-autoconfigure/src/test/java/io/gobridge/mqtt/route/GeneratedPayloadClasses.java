@@ -1,11 +1,7 @@
 package io.gobridge.mqtt.route;
 
-import java.io.File;
 import java.io.IOException;
-import java.net.URISyntaxException;
-import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,14 +10,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-
-import com.fasterxml.jackson.annotation.JsonProperty;
-import io.gobridge.mqtt.harness.ChildJvm;
-import lombok.Data;
-import tools.jackson.core.JsonParser;
-import tools.jackson.databind.ObjectMapper;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Writes payload classes with random properties, and compiles them with Lombok. */
 final class GeneratedPayloadClasses implements AutoCloseable {
@@ -61,8 +49,7 @@ final class GeneratedPayloadClasses implements AutoCloseable {
 				source.append(declare(form, number)).append('\n');
 			}
 		}
-		compile(Files.writeString(directory.resolve("Payloads.java"), source.append('}')));
-		this.loader = new URLClassLoader(new URL[] { directory.toUri().toURL() }, getClass().getClassLoader());
+		this.loader = Lombok.compile(Files.writeString(directory.resolve("Payloads.java"), source.append('}')), 3);
 	}
 
 	List<Class<?>> load() throws ClassNotFoundException {
@@ -129,31 +116,6 @@ final class GeneratedPayloadClasses implements AutoCloseable {
 
 	private static String join(List<Property> properties, Function<Property, String> text, String separator) {
 		return properties.stream().map(text).collect(Collectors.joining(separator));
-	}
-
-	/** Lombok opens the compiler's packages and uses Unsafe, so it gets its own JVM. */
-	private static void compile(Path source) throws Exception {
-		Files.writeString(source.resolveSibling("lombok.config"), """
-				config.stopBubbling = true
-				lombok.jacksonized.jacksonVersion += 3
-				""");
-		String libraries = classPath(KnownValues.class, Data.class, ObjectMapper.class, JsonParser.class,
-				JsonProperty.class);
-		Process javac = new ProcessBuilder(ChildJvm.tool("javac"), "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC",
-				"-J--sun-misc-unsafe-memory-access=allow", "-parameters", "-cp", libraries, "-processorpath",
-				classPath(Data.class), source.toString())
-			.redirectErrorStream(true)
-			.start();
-		String output = new String(javac.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-		assertThat(javac.waitFor()).as("javac said: %s", output).isZero();
-	}
-
-	private static String classPath(Class<?>... members) throws URISyntaxException {
-		List<String> entries = new ArrayList<>();
-		for (Class<?> member : members) {
-			entries.add(Path.of(member.getProtectionDomain().getCodeSource().getLocation().toURI()).toString());
-		}
-		return String.join(File.pathSeparator, entries);
 	}
 
 	private enum Form {

@@ -8,7 +8,6 @@ import java.util.Calendar;
 import java.util.Date;
 import java.util.List;
 import java.util.TimeZone;
-import java.util.concurrent.Callable;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
@@ -24,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.messaging.converter.ProtobufMessageConverter;
+import org.springframework.test.util.ReflectionTestUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -90,12 +90,12 @@ class TimePatternTests {
 		Object plain = Times.class.getField(property)
 			.get(JsonMapper.shared()
 				.readValue(json.replace("2026070116", "'2026070116'").replace('\'', '"'), Times.class));
-		for (Callable<Object> way : ForeignClassTests.ways(application, Times.class, json)) {
-			Object value = Times.class.getField(property).get(way.call());
+		Ways.atRoot(application, Times.class, json).allSatisfy((times) -> {
+			Object value = ReflectionTestUtils.getField(times, property);
 			assertThat(Carrier.show((value instanceof Calendar calendar) ? calendar.getTime() : value))
 				.isEqualTo(expected);
 			assertThat(value).isEqualTo(plain);
-		}
+		});
 	}
 
 	@ParameterizedTest
@@ -190,15 +190,11 @@ class TimePatternTests {
 	}
 
 	private static void assertRead(PayloadApplication application, Class<?> type, String json, Object expected) {
-		assertThat(ForeignClassTests.ways(application, type, json))
-			.allSatisfy((way) -> assertThat(way.call()).isEqualTo(expected));
+		Ways.atRoot(application, type, json).allSatisfy((read) -> assertThat(read).isEqualTo(expected));
 	}
 
 	private static void assertRefused(PayloadApplication application, Class<?> type, String json, String... words) {
-		assertThat(ForeignClassTests.ways(application, type, json))
-			.allSatisfy((way) -> assertThatExceptionOfType(MqttConversionException.class).isThrownBy(way::call)
-				.withMessageContainingAll(words)
-				.withMessageNotContainingAny("2026", "2000"));
+		Ways.atRoot(application, type, json).areRefused(words).hide("2026", "2000");
 	}
 
 	static class Times {

@@ -7,6 +7,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Reads one payload in several ways, which must all have the same outcome. */
 final class Ways {
@@ -47,10 +48,16 @@ final class Ways {
 		});
 	}
 
-	void areRefused(String... words) {
+	Ways areRefused(String... words) {
 		this.ways.forEach((name, way) -> assertThatExceptionOfType(MqttConversionException.class).as(name)
 			.isThrownBy(way::call)
 			.withMessageContainingAll(words));
+		return this;
+	}
+
+	/** Checks that no refusal repeats these parts of the payload. */
+	void hide(String... values) {
+		this.ways.forEach((name, way) -> assertThatThrownBy(way::call).as(name).hasMessageNotContainingAny(values));
 	}
 
 }

@@ -3,7 +3,6 @@ package io.gobridge.mqtt.route
 import kotlinx.serialization.SerialName
 import kotlinx.serialization.Serializable
 import org.assertj.core.api.Assertions.assertThat
-import org.assertj.core.api.Assertions.assertThatExceptionOfType
 import org.junit.jupiter.api.Tag
 import org.junit.jupiter.api.Test
 
@@ -14,13 +13,10 @@ class KotlinSerializationTests {
 	@Test
 	fun onlyAMemberThatJacksonWouldLoseIsRefused() {
 		PayloadApplication(listOf()).use { application ->
-			for (way in ForeignClassTests.ways(application, Gust::class.java, "{'wind_speed':12.5}")) {
-				assertThatExceptionOfType(MqttConversionException::class.java).isThrownBy { way.call() }
-					.withMessageContainingAll("kotlinx.serialization's @SerialName on Gust.getSpeed", "MessageConverter")
-			}
-			for (way in ForeignClassTests.ways(application, Gust::class.java, "{'site':'roof','gust':true}")) {
-				assertThat(way.call()).isEqualTo(Gust(0.0, "roof"))
-			}
+			Ways.atRoot(application, Gust::class.java, "{'wind_speed':12.5}")
+				.areRefused("kotlinx.serialization's @SerialName on Gust.getSpeed", "MessageConverter")
+			Ways.atRoot(application, Gust::class.java, "{'site':'roof','gust':true}")
+				.allSatisfy { assertThat(it).isEqualTo(Gust(0.0, "roof")) }
 		}
 	}
 
