@@ -93,6 +93,8 @@ final class DeviceMessage {
 		return switch (value) {
 			case Instant time -> shows(Habit.NOTATION, 2)
 					? pick(Habit.NOTATION, time.getEpochSecond(), time.toEpochMilli()) : time.toString();
+			case Enum<?> constant when isCoded() -> constant.ordinal();
+			case Boolean flag when isCoded() -> flag ? "ON" : "OFF";
 			case Enum<?> constant ->
 				shows(Habit.NOTATION, 2) ? constant.name().toLowerCase(Locale.ROOT) : constant.name();
 			case Boolean flag when shows(Habit.NOTATION, 2) -> pick(Habit.NOTATION, flag.toString(), flag ? 1 : 0);
@@ -102,10 +104,16 @@ final class DeviceMessage {
 		};
 	}
 
+	private boolean isCoded() {
+		boolean coded = shows(Habit.CODES, 8);
+		this.mayBeRefused |= coded;
+		return coded;
+	}
+
 	private Object list(ResolvableType element, List<?> values) {
 		List<Object> sent = values.stream().map((value) -> write(element, value)).toList();
 		if (!KnownValues.isObject(element) || sent.isEmpty()) {
-			return sent;
+			return (sent.size() == 1 && isCoded()) ? sent.getFirst() : sent;
 		}
 		if (sent.size() == 1 && shows(Habit.NO_BRACKETS, 1)) {
 			// With a further object or array, one sample looks like an envelope.
@@ -197,16 +205,18 @@ final class DeviceMessage {
 	 */
 	private Map.Entry<String, Object> lookalike(String name, ResolvableType type) {
 		Habit habit = Habit.OTHER_MEANING;
-		if (name.length() <= 2 || pick(habit, true, false, false, false)) {
+		// Any value may be meant for a list of strings.
+		if (name.length() <= 2 || type.resolveGeneric() == String.class || pick(habit, true, false, false, false)) {
 			String other = (name.length() == 1) ? name.toUpperCase(Locale.ROOT)
 					: name.matches(".*\\d\\d") ? name.replaceFirst("\\d$", "_$0") : "_" + name;
 			return Map.entry(other, 7);
 		}
-		Object word = (type.toClass().getSimpleName().matches("(?i)double|int.*|long")) ? "ON" : "pending";
+		Object simple = (type.toClass().isEnum() || type.toClass().getSimpleName().equalsIgnoreCase("boolean")) ? 21.5
+				: "ON";
 		boolean scalar = KnownValues.element(type) == null && !KnownValues.isObject(type);
 		Object structure = pick(habit, Map.of("state", "idle"), List.of("low", "high"));
-		return Map.entry(respell(name, habit),
-				(type.toClass() == String.class) ? structure : scalar ? pick(habit, word, word, structure) : word);
+		return Map.entry(respell(name, habit), (type.toClass() == String.class) ? structure
+				: scalar ? pick(habit, simple, simple, structure) : simple);
 	}
 
 	private String respell(String name, Habit habit) {
@@ -260,7 +270,10 @@ final class DeviceMessage {
 		ENVELOPE,
 
 		/** One sample in place of a list. */
-		NO_BRACKETS
+		NO_BRACKETS,
+
+		/** Words for flags, positions for constants, and one value in place of a list. */
+		CODES
 
 	}
 

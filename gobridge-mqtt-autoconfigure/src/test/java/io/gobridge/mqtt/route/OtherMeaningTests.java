@@ -2,6 +2,7 @@ package io.gobridge.mqtt.route;
 
 import java.util.Date;
 import java.util.List;
+import java.util.UUID;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonCreator;
@@ -18,6 +19,7 @@ import tools.jackson.databind.util.StdConverter;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.util.Assert;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -55,8 +57,7 @@ class OtherMeaningTests {
 
 	@Test
 	void aNumberIsNoSwitchAndAWordNoList() {
-		Ways.anywhere(APPLICATION, Device.class,
-				"{'Relay':230,'Mode':2,'Plugs':'none','Tags':'none','Time':'noon','Level':1}")
+		Ways.anywhere(APPLICATION, Device.class, "{'Relay':230,'Mode':2.5,'Plugs':'none','Time':'noon','Level':1}")
 			.allSatisfy((device) -> assertThat(device).isEqualTo(new Device(null, null, null, null, 1, null)));
 	}
 
@@ -66,6 +67,21 @@ class OtherMeaningTests {
 			"{'Plugs':[{'power':5},{'power':'n/a'}]}", "{'Plugs':{'voltage':230,'power':'n/a'}}" })
 	void aValueOfTheRightKindIsNotLost(String json) {
 		Ways.anywhere(APPLICATION, Device.class, json).areRefused("cannot be converted");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "{'Unit':'mW'}", "{'State':'BLINK'}", "{'State':1}", "{'State':true}", "{'Relay':'ON'}",
+			"{'Relay':'open'}", "{'Values':21.5}", "{'Values':'21.5'}", "{'Tags':'hall'}", "{'Device':'7f3a'}",
+			"{'Serial':'7f3a'}" })
+	void aWordOrCodeThatTheTypeCannotReadIsNotLost(String json) {
+		Ways.anywhere(APPLICATION, Meter.class, json).areRefused("cannot be converted");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "{'Values':'none'}", "{'State':{'since':7}}", "{'Device':7}", "{'Serial':[7]}" })
+	void aValueOfAnotherKindLeavesTheInitialValue(String json) {
+		Ways.anywhere(APPLICATION, Meter.class, json)
+			.allSatisfy((meter) -> assertThat(meter).usingRecursiveComparison().isEqualTo(new Meter()));
 	}
 
 	@ParameterizedTest
@@ -141,6 +157,40 @@ class OtherMeaningTests {
 	}
 
 	record Device(Boolean relay, Carrier.Power mode, List<Plug> plugs, List<String> tags, Integer level, Date time) {
+	}
+
+	static class Meter {
+
+		public Unit unit;
+
+		public Carrier.Power state = Carrier.Power.OFF;
+
+		public Boolean relay;
+
+		public List<Double> values = List.of();
+
+		public List<String> tags;
+
+		public UUID device;
+
+		public Serial serial;
+
+	}
+
+	enum Unit {
+
+		@JsonProperty("MW")
+		MEGAWATT
+
+	}
+
+	record Serial(String text) {
+
+		@JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+		Serial {
+			Assert.isTrue(text.startsWith("SN"), "A serial number begins with SN");
+		}
+
 	}
 
 	record Primitive(double power) {

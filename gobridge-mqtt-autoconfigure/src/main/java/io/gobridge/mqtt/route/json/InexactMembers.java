@@ -12,6 +12,7 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.deser.SettableBeanProperty;
 import tools.jackson.databind.exc.InvalidDefinitionException;
+import tools.jackson.databind.exc.ValueInstantiationException;
 import tools.jackson.databind.util.TokenBuffer;
 
 /**
@@ -52,7 +53,7 @@ final class InexactMembers {
 				if (member.property >= 0 || taken.put(index, member) != null) {
 					throw new RefusedValueException(
 							((member.property >= 0) ? "a member could fill several properties, such as '"
-									: "several members could fill the property '") + this.names.properties.get(index)
+									: "several members could fill the property '") + this.names.name(index)
 									+ "'. Give it the publisher's exact name, with @JsonProperty");
 				}
 				member.property = index;
@@ -77,7 +78,7 @@ final class InexactMembers {
 				|| this.context.getAttribute(PayloadJsonReader.Purpose.class) == PayloadJsonReader.Purpose.KEY) {
 			return true;
 		}
-		String property = this.names.properties.get(index);
+		String property = this.names.name(index);
 		if (Spelling.maySplitNumber(member.name, property)) {
 			throw new RefusedValueException("a member would fill the property '" + property
 					+ "', but may have another number in its name, as ch1_2 has beside ch12. "
@@ -88,8 +89,9 @@ final class InexactMembers {
 	}
 
 	private boolean fits(Member member, int index, JsonParser source) {
-		SettableBeanProperty property = this.names.readers.get(index);
-		if (property == null || this.names.kinds.get(index).test(member) || (property.hasValueTypeDeserializer()
+		MemberNames.Property named = this.names.properties.get(index);
+		SettableBeanProperty property = named.reader();
+		if (property == null || named.kind().test(member) || (property.hasValueTypeDeserializer()
 				&& property.getValueTypeDeserializer().getTypeInclusion() == JsonTypeInfo.As.EXTERNAL_PROPERTY)) {
 			return true;
 		}
@@ -100,8 +102,9 @@ final class InexactMembers {
 			return true;
 		}
 		catch (RuntimeException ex) {
-			// A fault of the class says nothing about the member.
-			return ex instanceof InvalidDefinitionException;
+			// A fault of the class says nothing about the member, and a constructor that
+			// has thrown takes values of this kind.
+			return ex instanceof InvalidDefinitionException || ex instanceof ValueInstantiationException;
 		}
 		finally {
 			RuleContext.endReplay(this.context);

@@ -36,14 +36,7 @@ final class MemberNames {
 
 	static final int UNKNOWN = -2;
 
-	/** The name of each property, by its index. */
-	final List<String> properties = new ArrayList<>();
-
-	/** Jackson's reader of each property, by its index. An unwrapped one has none. */
-	final List<@Nullable SettableBeanProperty> readers = new ArrayList<>();
-
-	/** The {@link ValueKind} of each property, by its index. */
-	final List<Predicate<InexactMembers.Member>> kinds = new ArrayList<>();
+	final List<Property> properties = new ArrayList<>();
 
 	final HiddenFields hidden;
 
@@ -71,9 +64,6 @@ final class MemberNames {
 
 	/** The properties, by the {@link Spelling#letters} of their names and aliases. */
 	private final Map<String, Set<Integer>> similar = new HashMap<>();
-
-	/** The name and the aliases of each property, by its index. */
-	private final List<List<String>> spellings = new ArrayList<>();
 
 	/** The annotation of another library that names a member, by that name. */
 	private final Map<String, String> foreign;
@@ -105,23 +95,30 @@ final class MemberNames {
 		Set<String> included = (inclusions != null) ? inclusions.getIncluded() : null;
 		this.hidden = new HiddenFields(description, bean.getValueInstantiator(), mapper,
 				(name) -> this.takesAny || ignores(name) || (included != null && !included.contains(name)));
-		this.plain = ignoredHere.isEmpty() ? PlainObjectReader.of(bean, this.properties, context) : null;
+		this.plain = ignoredHere.isEmpty() ? PlainObjectReader.of(bean, names(), context) : null;
 	}
 
 	private void add(String name, List<PropertyName> aliases, @Nullable SettableBeanProperty reader) {
 		Integer known = this.exact.get(name);
-		if (known == null || (!this.properties.get(known).equals(name) && !aliases.isEmpty())) {
+		if (known == null || (!name(known).equals(name) && !aliases.isEmpty())) {
 			int index = this.properties.size();
-			this.properties.add(name);
-			this.readers.add(reader);
-			this.kinds.add((reader != null) ? ValueKind.of(reader.getType()) : (member) -> true);
-			this.spellings
-				.add(Stream.concat(Stream.of(name), aliases.stream().map(PropertyName::getSimpleName)).toList());
-			this.spellings.get(index).forEach((each) -> {
+			List<String> spellings = Stream.concat(Stream.of(name), aliases.stream().map(PropertyName::getSimpleName))
+				.toList();
+			this.properties.add(new Property(name, spellings, reader,
+					(reader != null) ? ValueKind.of(reader.getType()) : (member) -> true));
+			spellings.forEach((each) -> {
 				this.exact.putIfAbsent(each, index);
 				this.similar.computeIfAbsent(Spelling.letters(each), (key) -> new TreeSet<>()).add(index);
 			});
 		}
+	}
+
+	String name(int property) {
+		return this.properties.get(property).name;
+	}
+
+	List<String> names() {
+		return this.properties.stream().map(Property::name).toList();
 	}
 
 	/**
@@ -156,7 +153,7 @@ final class MemberNames {
 
 	/** Whether a name of a similar property has the same words as a member's. */
 	boolean hasWords(int property, String member) {
-		List<String> names = this.spellings.get(property);
+		List<String> names = this.properties.get(property).spellings;
 		for (String name : names) {
 			if ((names.size() == 1 || Spelling.letters(name).equals(Spelling.letters(member)))
 					&& Spelling.haveSameWords(member, name)) {
@@ -171,8 +168,7 @@ final class MemberNames {
 	 * cannot be {@code null}, or another library's annotation names the member.
 	 */
 	boolean mustRead(String member, int property) {
-		SettableBeanProperty reader = this.readers.get(property);
-		return reader == null || reader.getType().isPrimitive() || this.foreign.containsKey(member);
+		return this.properties.get(property).isPrimitive() || this.foreign.containsKey(member);
 	}
 
 	/** Refuses a member that fills no property, if the class expects it to. */
@@ -186,13 +182,16 @@ final class MemberNames {
 
 	/** Whether the class takes any member, or has nothing to fill. */
 	boolean needsNoMatch() {
-		return this.takesAny || (this.properties.isEmpty() && Stream.of(this.type.getDeclaredFields())
-			.allMatch((field) -> Modifier.isStatic(field.getModifiers())));
+		return this.takesAny || (this.properties.isEmpty() && hasNoFields(this.type));
+	}
+
+	static boolean hasNoFields(Class<?> type) {
+		return Stream.of(type.getDeclaredFields()).allMatch((field) -> Modifier.isStatic(field.getModifiers()));
 	}
 
 	/** Whether all properties are primitive, and an object has only 0 and false. */
 	boolean hasOnlyZeros(Object object) {
-		if (!this.readers.stream().allMatch((reader) -> reader != null && reader.getType().isPrimitive())) {
+		if (!this.properties.stream().allMatch(Property::isPrimitive)) {
 			return false;
 		}
 		List<Field> fields = new ArrayList<>();
@@ -204,13 +203,28 @@ final class MemberNames {
 	}
 
 	String describe(int property) {
-		return this.type.getSimpleName() + "." + this.properties.get(property);
+		return this.type.getSimpleName() + "." + name(property);
 	}
 
 	/** Names the class and its properties. Names from a payload may be confidential. */
 	String describe() {
-		return (this.properties.isEmpty() ? "no setters" : LogText.some(this.properties)) + " in "
-				+ this.type.getSimpleName();
+		return (this.properties.isEmpty() ? "no setters" : LogText.some(names())) + " in " + this.type.getSimpleName();
+	}
+
+	/**
+	 * A property of the class.
+	 *
+	 * @param spellings the name and the aliases
+	 * @param reader Jackson's reader, which an unwrapped property lacks
+	 * @param kind the {@link ValueKind}
+	 */
+	record Property(String name, List<String> spellings, @Nullable SettableBeanProperty reader,
+			Predicate<InexactMembers.Member> kind) {
+
+		boolean isPrimitive() {
+			return this.reader != null && this.reader.getType().isPrimitive();
+		}
+
 	}
 
 	private record Member(String name, int index) {

@@ -69,7 +69,7 @@ final class MemberParser extends JsonParserDelegate {
 	}
 
 	private boolean hasFilled(String property) {
-		int index = this.names.properties.indexOf(property);
+		int index = this.names.names().indexOf(property);
 		return index >= 0 && this.filled[index];
 	}
 
@@ -93,7 +93,7 @@ final class MemberParser extends JsonParserDelegate {
 	/** Jackson gives no path to an error behind a value, such as the comma in 21,5. */
 	void locate(StreamReadException failure, Class<?> type) {
 		if (failure.getPath().isEmpty() && this.last >= 0) {
-			failure.prependPath(type, this.names.properties.get(this.last));
+			failure.prependPath(type, this.names.name(this.last));
 		}
 	}
 
@@ -191,7 +191,7 @@ final class MemberParser extends JsonParserDelegate {
 			else {
 				skip(member.name);
 			}
-			rest.writeName((member.property >= 0) ? this.names.properties.get(member.property) : member.name);
+			rest.writeName((member.property >= 0) ? this.names.name(member.property) : member.name);
 			rest.append(member.value);
 		}
 		this.inexact = inexact;

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
+import io.gobridge.mqtt.route.payload.TimeRules;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,7 +57,7 @@ final class PayloadClasses {
 			if (raw.isArray()) {
 				add(raw.getComponentType());
 			}
-			else if (TimePattern.isDate(raw)) {
+			else if (TimeRules.isDate(raw)) {
 				this.found.add(raw);
 			}
 			else if (!raw.getPackageName().startsWith("java.") && this.found.add(raw) && !raw.isEnum()

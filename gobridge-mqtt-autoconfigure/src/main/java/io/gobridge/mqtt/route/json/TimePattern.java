@@ -40,7 +40,7 @@ abstract class TimePattern {
 	static @Nullable TimePattern of(Class<?> type, JsonFormat.Value format, @Nullable BeanProperty property,
 			DeserializationContext context, boolean hasDateFormat) {
 		Locale locale = format.hasLocale() ? format.getLocale() : context.getLocale();
-		if (!isDate(type)) {
+		if (!TimeRules.isDate(type)) {
 			return (format.hasPattern() && format.getPattern().contains("d") && !format.isLenient())
 					? new OfTemporal(format.getPattern(), locale) : null;
 		}
@@ -62,10 +62,6 @@ abstract class TimePattern {
 					+ property.getName());
 		}
 		return new OfDate(type, dates, context.getTimeZone(), format.isLenient(), assumesUtc);
-	}
-
-	static boolean isDate(Class<?> type) {
-		return Date.class.isAssignableFrom(type) || Calendar.class.isAssignableFrom(type);
 	}
 
 	static boolean isOutsideUtc() {

@@ -127,7 +127,7 @@ final class TimeRule extends DelegatingDeserializer {
 		if (this.format.hasPattern()) {
 			return true;
 		}
-		if (TimePattern.isDate(handledType())) {
+		if (TimeRules.isDate(handledType())) {
 			DateFormat dates = context.getConfig().getDateFormat();
 			return !(dates instanceof StdDateFormat) || (!number && dates.getTimeZone() != null
 					&& !dates.getTimeZone().hasSameRules(context.getTimeZone()));

@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.route.json;
 
-import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
 import java.util.HashSet;
 import java.util.Map;
@@ -8,9 +7,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 import io.gobridge.mqtt.route.payload.RefusedValueException;
+import io.gobridge.mqtt.route.payload.TimeRules;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.BeanDescription;
@@ -60,7 +59,7 @@ final class UnreadableTypes {
 		// Building deserializers is slow, and most types give no reason for it.
 		if (classes.stream()
 			.noneMatch((each) -> PayloadClasses.isProtobuf(each) || IgnoredAnnotations.changeReading(each)
-					|| (TimePattern.isDate(each) && TimePattern.isOutsideUtc()))) {
+					|| (TimeRules.isDate(each) && TimePattern.isOutsideUtc()))) {
 			return null;
 		}
 		Beans beans = new Beans();
@@ -150,10 +149,8 @@ final class UnreadableTypes {
 	}
 
 	private static boolean canFill(BeanDeserializerBase bean) {
-		return takesArguments(bean.getValueInstantiator())
-				|| (bean.getValueInstantiator().canCreateUsingDefault() && (bean.getPropertyCount() > 0
-						|| bean.hasAnySetter() || Stream.of(bean.handledType().getDeclaredFields())
-							.allMatch((field) -> Modifier.isStatic(field.getModifiers()))));
+		return takesArguments(bean.getValueInstantiator()) || (bean.getValueInstantiator().canCreateUsingDefault()
+				&& (bean.getPropertyCount() > 0 || bean.hasAnySetter() || MemberNames.hasNoFields(bean.handledType())));
 	}
 
 	/**

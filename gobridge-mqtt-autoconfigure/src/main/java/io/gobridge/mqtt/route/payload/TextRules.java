@@ -76,8 +76,7 @@ public final class TextRules {
 					+ "in @DateTimeFormat on the parameter, or in a Converter bean");
 		}
 		// Spring reads no ISO 8601 into a Date or Calendar.
-		boolean legacy = Date.class.isAssignableFrom(type) || Calendar.class.isAssignableFrom(type);
-		return TimeRules.read(type, clean, zone, () -> (legacy && TimeRules.isIsoDate(clean))
+		return TimeRules.read(type, clean, zone, () -> (TimeRules.isDate(type) && TimeRules.isIsoDate(clean))
 				? TimeRules.as(type, ZonedDateTime.parse(TimeRules.withT(clean))) : usual.apply(text));
 	}
 

@@ -52,6 +52,11 @@ public final class TimeRules {
 	private TimeRules() {
 	}
 
+	/** Whether a type is one of {@code java.util}, and not of {@code java.time}. */
+	public static boolean isDate(Class<?> type) {
+		return Date.class.isAssignableFrom(type) || Calendar.class.isAssignableFrom(type);
+	}
+
 	/** Whether {@link #read} has a rule for a type. */
 	public static boolean appliesTo(Class<?> type) {
 		return POINTS.contains(type) || LOCALS.contains(type) || type == Duration.class;
