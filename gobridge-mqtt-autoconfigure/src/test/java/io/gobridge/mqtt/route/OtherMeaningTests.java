@@ -4,9 +4,13 @@ import java.util.Date;
 import java.util.List;
 import java.util.UUID;
 
+import com.fasterxml.jackson.annotation.JacksonInject;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.ObjectIdGenerators;
+import com.fasterxml.jackson.annotation.OptBoolean;
 import com.google.gson.annotations.SerializedName;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -37,7 +41,6 @@ class OtherMeaningTests {
 			{'Power':[1,2],'Voltage':'230'}          |
 			{'POWER':'ON','Power':5,'voltage':230}   | 5.0
 			{'Power':'21.5','POWER':'ON','voltage':230} | 21.5
-			{'Power':'2026-07-01','voltage':230}     |
 			{'power_':5,'voltage':230}               |
 			{'power-':5,'voltage':230}               |
 			{'power-':5,'Power':7,'voltage':230}     | 7.0
@@ -72,13 +75,14 @@ class OtherMeaningTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "{'Unit':'mW'}", "{'State':'BLINK'}", "{'State':1}", "{'State':true}", "{'Relay':'ON'}",
 			"{'Relay':'open'}", "{'Values':21.5}", "{'Values':'21.5'}", "{'Tags':'hall'}", "{'Device':'7f3a'}",
-			"{'Serial':'7f3a'}" })
+			"{'Serial':'7f3a'}", "{'Serial':'none'}", "{'Values':'8 ug/m3'}", "{'Values':'<0.1'}",
+			"{'Values':'[1.5,2.5]'}", "{'Raw':'01:0A:FF'}", "{'Plug':'{\\\"power\\\":5}'}", "{'Plug':[5,230]}" })
 	void aWordOrCodeThatTheTypeCannotReadIsNotLost(String json) {
 		Ways.anywhere(APPLICATION, Meter.class, json).areRefused("cannot be converted");
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "{'Values':'none'}", "{'State':{'since':7}}", "{'Device':7}", "{'Serial':[7]}" })
+	@ValueSource(strings = { "{'Values':'none'}", "{'State':{'since':7}}", "{'Device':7}", "{'Plug':7}" })
 	void aValueOfAnotherKindLeavesTheInitialValue(String json) {
 		Ways.anywhere(APPLICATION, Meter.class, json)
 			.allSatisfy((meter) -> assertThat(meter).usingRecursiveComparison().isEqualTo(new Meter()));
@@ -98,12 +102,12 @@ class OtherMeaningTests {
 
 	@Test
 	void aMemberThatIsLeftOutIsLoggedOnce(CapturedOutput output) {
-		TestDelivery plug = TestDelivery.of("dev/7/state", "{\"POWER\":\"s3cret\",\"voltage\":230}");
+		TestDelivery plug = TestDelivery.of("dev/7/state", "{\"POWER\":\"secret\",\"voltage\":230}");
 		assertThat(PayloadShapeTests.warnings(output, () -> APPLICATION.readAll(Plug.class, plug, plug)))
 			.singleElement()
 			.asString()
 			.contains("Plug.power", "@JsonAlias")
-			.doesNotContain("s3cret");
+			.doesNotContain("secret");
 	}
 
 	@Test
@@ -114,9 +118,28 @@ class OtherMeaningTests {
 	}
 
 	@Test
+	void aPrimitiveIsNotZeroBesideAMemberThatResemblesIt() {
+		Ways.anywhere(APPLICATION, Dust.class, "{'pm2_5':2,'pm4_0':3}").areRefused("'pm40'", "@JsonAlias");
+		Ways.anywhere(APPLICATION, Dust.class, "{'pm4_0':3,'pm40':7}")
+			.allSatisfy((dust) -> assertThat(dust).extracting("pm40").isEqualTo(7.0));
+	}
+
+	@Test
+	void theApplicationsOwnValuesStay() {
+		Ways.anywhere(APPLICATION, Dust.class, "{'pm25':2,'Source':'button','topic':'a'}")
+			.allSatisfy((dust) -> assertThat(dust).extracting("pm25", "source").containsExactly(2.0, "mqtt"));
+	}
+
+	@Test
+	void anObjectIdIsResolvedUnderAnInexactName() {
+		Ways.atRoot(APPLICATION, Mesh.class, "{'all_nodes':[{'id':2}],'root_node':2}")
+			.allSatisfy((mesh) -> assertThat(((Mesh) mesh).rootNode).isSameAs(((Mesh) mesh).allNodes.getFirst()));
+	}
+
+	@Test
 	void aSeparatorThatCanHaveNoOtherMeaningIsIgnored() {
-		Ways.anywhere(APPLICATION, Names.class, "{'long':1,'DS18B20-1':2,'pm0_3':3,'obis_1_8_0':4}")
-			.allSatisfy((names) -> assertThat(names).isEqualTo(new Names(1, 2, 3, 4)));
+		Ways.anywhere(APPLICATION, Names.class, "{'long':1,'DS18B20-1':2,'pm0_3':3,'obis_1_8_0':4,'o3_8h':5}")
+			.allSatisfy((names) -> assertThat(names).isEqualTo(new Names(1, 2, 3, 4, 5)));
 	}
 
 	@Test
@@ -175,6 +198,10 @@ class OtherMeaningTests {
 
 		public Serial serial;
 
+		public byte[] raw;
+
+		public Plug plug;
+
 	}
 
 	enum Unit {
@@ -196,7 +223,7 @@ class OtherMeaningTests {
 	record Primitive(double power) {
 	}
 
-	record Names(@JsonProperty("long_") int longitude, int ds18b201, int pm03, int obis180) {
+	record Names(@JsonProperty("long_") int longitude, int ds18b201, int pm03, int obis180, int o38h) {
 	}
 
 	record Switched(@JsonDeserialize(converter = OnAsOne.class) Double power) {
@@ -224,6 +251,34 @@ class OtherMeaningTests {
 	}
 
 	record Air(@JsonProperty("pm1_0") Integer pm1, Integer pm25, Integer ch11, Integer channel2, Integer l1Volts) {
+	}
+
+	static class Dust {
+
+		public double pm25;
+
+		public double pm40;
+
+		private final String source = "mqtt";
+
+		@JacksonInject(optional = OptBoolean.TRUE)
+		private String topic;
+
+	}
+
+	static class Mesh {
+
+		public Node rootNode;
+
+		public List<Node> allNodes;
+
+	}
+
+	@JsonIdentityInfo(generator = ObjectIdGenerators.PropertyGenerator.class, property = "id")
+	static class Node {
+
+		public int id;
+
 	}
 
 	record Chain(Chain next, Double power) {

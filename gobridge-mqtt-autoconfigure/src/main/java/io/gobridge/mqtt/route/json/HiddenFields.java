@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
+import com.fasterxml.jackson.annotation.JacksonInject;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.gobridge.mqtt.route.payload.PayloadConversion;
@@ -77,8 +78,8 @@ final class HiddenFields {
 			String property = properties.remove(properties.containsKey(name) ? name : withoutIs);
 			if (!known.contains(name) && !ignored.test(name) && !ignored.test(withoutIs) && !isLeftOut(field)
 					&& field.getAnnotated().trySetAccessible()) {
-				this.fields.put(Spelling.letters(name),
-						new Hidden(field.getAnnotated(), field.getType(), ValueKind.of(field.getType()), property));
+				this.fields.put(Spelling.letters(name), new Hidden(field.getAnnotated(), field.getType(),
+						ValueKind.meantFor(field.getType()), property));
 			}
 		}
 		this.indirect = List.copyOf(properties.values());
@@ -86,7 +87,7 @@ final class HiddenFields {
 
 	private static boolean isLeftOut(AnnotatedField field) {
 		return field.isTransient() || field.hasAnnotation(JsonProperty.class) || field.hasAnnotation(JsonIgnore.class)
-				|| Stream.of(field.getAnnotated().getAnnotations())
+				|| field.hasAnnotation(JacksonInject.class) || Stream.of(field.getAnnotated().getAnnotations())
 					.anyMatch((annotation) -> PERSISTENCE.contains(annotation.annotationType().getSimpleName()));
 	}
 
@@ -118,9 +119,10 @@ final class HiddenFields {
 		boolean matched = false;
 		for (InexactMembers.Member member : members) {
 			Hidden hidden = (member.property < 0) ? find(member.name) : null;
-			// As for a property, an exact name wins.
-			if (hidden != null && hidden.field.getDeclaringClass().isInstance(object)
-					&& (hidden.isNamed(member) || members.stream().noneMatch(hidden::isNamed))) {
+			// As for a property, an exact name wins. A constant has no other spelling,
+			// since it is the application's own value.
+			if (hidden != null && hidden.field.getDeclaringClass().isInstance(object) && (hidden.isNamed(member)
+					|| (!hidden.isConstant() && members.stream().noneMatch(hidden::isNamed)))) {
 				check(hidden, member, object, filled, context);
 				matched |= !hidden.isConstant() && hidden.isMeantBy(member);
 			}
@@ -196,8 +198,7 @@ final class HiddenFields {
 	}
 
 	/** A field, with the name of the property that fills it, if one is known. */
-	private record Hidden(Field field, JavaType type, Predicate<InexactMembers.Member> kind,
-			@Nullable String property) {
+	private record Hidden(Field field, JavaType type, Set<ValueKind> kinds, @Nullable String property) {
 
 		boolean isConstant() {
 			return Modifier.isFinal(this.field.getModifiers()) && !this.type.isContainerType();
@@ -205,7 +206,7 @@ final class HiddenFields {
 
 		/** As for a property, an inexact name may have another meaning. */
 		boolean isMeantBy(InexactMembers.Member member) {
-			return isNamed(member) || this.kind.test(member);
+			return isNamed(member) || this.kinds.contains(member.kind);
 		}
 
 		boolean isNamed(InexactMembers.Member member) {

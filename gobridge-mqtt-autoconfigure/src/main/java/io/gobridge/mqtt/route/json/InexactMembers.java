@@ -8,9 +8,9 @@ import java.util.Map;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.gobridge.mqtt.route.payload.RefusedValueException;
 import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.deser.SettableBeanProperty;
+import tools.jackson.databind.deser.UnresolvedForwardReference;
 import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.exc.ValueInstantiationException;
 import tools.jackson.databind.util.TokenBuffer;
@@ -42,11 +42,12 @@ final class InexactMembers {
 		Map<Integer, Member> unreadable = new HashMap<>();
 		for (Member member : this.all) {
 			for (int index : this.names.similar(member.name)) {
-				if (filled[index] || !isNamed(member, index)) {
+				if (filled[index]) {
 					continue;
 				}
-				this.findings.renamed = true;
-				if (!fits(member, index, source)) {
+				boolean named = isNamed(member, index);
+				this.findings.renamed |= named;
+				if (!named || !fits(member, index, source)) {
 					unreadable.put(index, member);
 					continue;
 				}
@@ -63,12 +64,16 @@ final class InexactMembers {
 			if (member.property >= 0 || taken.containsKey(index)) {
 				return;
 			}
-			if (this.names.mustRead(member.name, index)) {
+			if (!this.names.mustRead(member.name, index)) {
+				this.findings.unreadable = this.names.describe(index);
+			}
+			else if (isNamed(member, index)) {
 				// Jackson then refuses the value, and says why.
 				member.property = index;
 			}
 			else {
-				this.findings.unreadable = this.names.describe(index);
+				throw new RefusedValueException("the property '" + this.names.name(index) + "' would stay unfilled "
+						+ "beside a member that resembles it. Name the member with @JsonAlias or @JsonIgnoreProperties");
 			}
 		});
 	}
@@ -91,7 +96,7 @@ final class InexactMembers {
 	private boolean fits(Member member, int index, JsonParser source) {
 		MemberNames.Property named = this.names.properties.get(index);
 		SettableBeanProperty property = named.reader();
-		if (property == null || named.kind().test(member) || (property.hasValueTypeDeserializer()
+		if (property == null || named.kinds().contains(member.kind) || (property.hasValueTypeDeserializer()
 				&& property.getValueTypeDeserializer().getTypeInclusion() == JsonTypeInfo.As.EXTERNAL_PROPERTY)) {
 			return true;
 		}
@@ -102,9 +107,10 @@ final class InexactMembers {
 			return true;
 		}
 		catch (RuntimeException ex) {
-			// A fault of the class says nothing about the member, and a constructor that
-			// has thrown takes values of this kind.
-			return ex instanceof InvalidDefinitionException || ex instanceof ValueInstantiationException;
+			// A fault of the class or an object id that is not known yet says nothing
+			// about the member. A constructor that has thrown takes values of this kind.
+			return ex instanceof InvalidDefinitionException || ex instanceof UnresolvedForwardReference
+					|| ex instanceof ValueInstantiationException;
 		}
 		finally {
 			RuleContext.endReplay(this.context);
@@ -116,11 +122,7 @@ final class InexactMembers {
 
 		final String name;
 
-		/** The first token of the value. */
-		final JsonToken token;
-
-		/** The value if it is a string or an integer, and otherwise empty. */
-		final String text;
+		final ValueKind kind;
 
 		final TokenBuffer value;
 
@@ -131,9 +133,8 @@ final class InexactMembers {
 		Member(JsonParser parser, DeserializationContext context) {
 			this.name = parser.currentName();
 			this.value = context.bufferForInputBuffering(parser);
-			this.token = parser.nextToken();
-			this.text = (this.token == JsonToken.VALUE_STRING || this.token == JsonToken.VALUE_NUMBER_INT)
-					? parser.getString() : "";
+			parser.nextToken();
+			this.kind = ValueKind.of(parser);
 			this.value.copyCurrentStructure(parser);
 		}
 

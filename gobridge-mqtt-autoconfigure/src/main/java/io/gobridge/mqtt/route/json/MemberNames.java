@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
@@ -105,7 +104,7 @@ final class MemberNames {
 			List<String> spellings = Stream.concat(Stream.of(name), aliases.stream().map(PropertyName::getSimpleName))
 				.toList();
 			this.properties.add(new Property(name, spellings, reader,
-					(reader != null) ? ValueKind.of(reader.getType()) : (member) -> true));
+					(reader != null) ? ValueKind.meantFor(reader.getType()) : Set.of()));
 			spellings.forEach((each) -> {
 				this.exact.putIfAbsent(each, index);
 				this.similar.computeIfAbsent(Spelling.letters(each), (key) -> new TreeSet<>()).add(index);
@@ -216,10 +215,9 @@ final class MemberNames {
 	 *
 	 * @param spellings the name and the aliases
 	 * @param reader Jackson's reader, which an unwrapped property lacks
-	 * @param kind the {@link ValueKind}
+	 * @param kinds the kinds of value that may be meant for it
 	 */
-	record Property(String name, List<String> spellings, @Nullable SettableBeanProperty reader,
-			Predicate<InexactMembers.Member> kind) {
+	record Property(String name, List<String> spellings, @Nullable SettableBeanProperty reader, Set<ValueKind> kinds) {
 
 		boolean isPrimitive() {
 			return this.reader != null && this.reader.getType().isPrimitive();

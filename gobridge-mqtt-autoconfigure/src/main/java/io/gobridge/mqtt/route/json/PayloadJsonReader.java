@@ -53,8 +53,8 @@ final class PayloadJsonReader {
 		}
 		if (found.unreadable != null && this.loggedUnreadable.compareAndSet(false, true)) {
 			logger.warn(
-					"{} has left out a member whose name resembles {}, which cannot read its value. To refuse such "
-							+ "a message, name the member with @JsonAlias. This is logged once",
+					"{} has left out a member that resembles {}, but seems to mean something else. If it is that "
+							+ "property, name the member with @JsonAlias. This is logged once",
 					LogText.escaped(this.owner), found.unreadable);
 		}
 		Object read = found.value;

@@ -9,9 +9,10 @@ final class Spelling {
 
 	/**
 	 * Two digits that are another number without their separator, as in ch1_2 and ch12.
-	 * Sensors write PM2.5 and PM0.3 in both ways.
+	 * Sensors write PM2.5 and PM0.3 in both ways, and the 8h of o3_8h is a word.
 	 */
-	private static final Pattern SPLIT_NUMBER = Pattern.compile("(?<!\\d[_-]?)(?!2[_-]5)([1-9])[_-](\\d)(?![_-]?\\d)");
+	private static final Pattern SPLIT_NUMBER = Pattern
+		.compile("(?<!\\d[_-]?)(?!2[_-]5)([1-9])[_-](\\d)(?![_-]?\\d|[a-z])");
 
 	private Spelling() {
 	}

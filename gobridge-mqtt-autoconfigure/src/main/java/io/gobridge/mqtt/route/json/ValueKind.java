@@ -2,61 +2,84 @@ package io.gobridge.mqtt.route.json;
 
 import java.time.temporal.TemporalAccessor;
 import java.time.temporal.TemporalAmount;
-import java.util.function.Predicate;
+import java.util.EnumSet;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 import io.gobridge.mqtt.route.payload.PayloadConversion;
 import io.gobridge.mqtt.route.payload.TimeRules;
-import tools.jackson.core.JsonToken;
+import tools.jackson.core.JsonParser;
 import tools.jackson.core.TreeNode;
 import tools.jackson.databind.JavaType;
 
 import org.springframework.util.ClassUtils;
 
 /**
- * Recognizes the values that are meant for a type, even if it cannot read them. 21.9 is
- * meant for an integer, and "ON" is not. Any word may be meant for a flag or an enum,
- * since each device has its own.
+ * The form of a value, which tells whether it may be meant for a type that cannot read
+ * it. 21.9 may be meant for an integer, and "ON" may not.
  */
-final class ValueKind {
+enum ValueKind {
 
-	/** A number, which may have a decimal comma or a unit. */
-	private static final Pattern NUMBER = Pattern.compile("\\s*+[-+]?\\d++([.,]\\d++)?\\D*+");
+	/** A string without digits or brackets. */
+	WORD,
 
-	private ValueKind() {
+	/** {@code true}, {@code false}, 0 or 1. */
+	FLAG,
+
+	INTEGER,
+
+	FRACTION,
+
+	/** An object or array. */
+	STRUCTURE,
+
+	/** {@code null}, or a string that may encode anything, such as "8 ug/m3" or JSON. */
+	UNCLEAR;
+
+	private static final Pattern LETTERS = Pattern.compile("[\\p{L} _/-]*+");
+
+	/** The kind of the value at which a parser is. */
+	static ValueKind of(JsonParser value) {
+		return switch (value.currentToken()) {
+			case VALUE_STRING -> LETTERS.matcher(value.getString()).matches() ? WORD : UNCLEAR;
+			case VALUE_TRUE, VALUE_FALSE -> FLAG;
+			case VALUE_NUMBER_INT -> Set.of("0", "1").contains(value.getString()) ? FLAG : INTEGER;
+			case VALUE_NUMBER_FLOAT -> FRACTION;
+			case START_OBJECT, START_ARRAY -> STRUCTURE;
+			default -> UNCLEAR;
+		};
 	}
 
-	static Predicate<InexactMembers.Member> of(JavaType type) {
+	/** The kinds of value that may be meant for a type. */
+	static Set<ValueKind> meantFor(JavaType type) {
 		if (type.isReferenceType()) {
-			return of(type.getContentType());
+			return meantFor(type.getContentType());
 		}
 		if (type.isCollectionLikeType() || type.isArrayType()) {
-			return of(type.getContentType()).or((member) -> member.token.isStructStart());
+			Set<ValueKind> kinds = EnumSet.of(STRUCTURE);
+			// A class that is a list of itself has no element to ask.
+			kinds.addAll(type.getContentType().isContainerType() ? Set.of(UNCLEAR) : meantFor(type.getContentType()));
+			return kinds;
 		}
 		Class<?> raw = ClassUtils.resolvePrimitiveIfNecessary(type.getRawClass());
 		if (raw == Object.class || TreeNode.class.isAssignableFrom(raw)) {
-			return (member) -> true;
+			return EnumSet.allOf(ValueKind.class);
 		}
 		if (raw == String.class) {
-			return (member) -> member.token.isScalarValue();
+			return EnumSet.complementOf(EnumSet.of(STRUCTURE));
 		}
+		// Each device has its own words for a state, and some send a constant's position.
 		if (raw == Boolean.class) {
-			return (member) -> member.token.isBoolean() || member.token == JsonToken.VALUE_STRING
-					|| member.text.equals("0") || member.text.equals("1");
-		}
-		if (Number.class.isAssignableFrom(raw)) {
-			return (member) -> member.token.isNumeric() || NUMBER.matcher(member.text).matches();
+			return EnumSet.of(UNCLEAR, WORD, FLAG);
 		}
 		if (raw.isEnum()) {
-			// Publishers in C# and Go send a constant's position.
-			return (member) -> member.token.isScalarValue() && member.token != JsonToken.VALUE_NUMBER_FLOAT;
+			return EnumSet.of(UNCLEAR, WORD, FLAG, INTEGER);
 		}
-		if (TimeRules.isDate(raw) || TemporalAccessor.class.isAssignableFrom(raw)
+		if (Number.class.isAssignableFrom(raw) || TimeRules.isDate(raw) || TemporalAccessor.class.isAssignableFrom(raw)
 				|| TemporalAmount.class.isAssignableFrom(raw)) {
-			return (member) -> member.token.isNumeric() || member.text.chars().anyMatch(Character::isDigit);
+			return EnumSet.of(UNCLEAR, INTEGER, FRACTION);
 		}
-		JsonToken usual = PayloadConversion.isScalar(raw) ? JsonToken.VALUE_STRING : JsonToken.START_OBJECT;
-		return (member) -> member.token == usual;
+		return EnumSet.of(UNCLEAR, PayloadConversion.isScalar(raw) ? WORD : STRUCTURE);
 	}
 
 }
