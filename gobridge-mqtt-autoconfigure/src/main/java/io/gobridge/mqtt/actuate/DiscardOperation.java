@@ -14,11 +14,16 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
  * Discards a route's backlog, or a part of it, in two requests. The first request only
  * counts the messages and returns a token. The second request sends the token, and
  * discards the counted messages but none that arrived later. With a topic filter, it also
- * removes the matching handled messages that the inbox keeps for replays.
+ * removes the matching handled messages that the inbox keeps for replays, unless the
+ * request spares them.
  */
 record DiscardOperation(BacklogTarget target) {
 
-	WebEndpointResponse<Object> run(BacklogSelection selection, @Nullable String confirm) {
+	WebEndpointResponse<Object> run(BacklogSelection selected, @Nullable Boolean handled, @Nullable String confirm) {
+		if (Boolean.TRUE.equals(handled) && selected.topicFilter() == null) {
+			return Responses.badRequest("Field 'handled' needs a 'topicFilter'. To erase all topics, give \"#\"");
+		}
+		BacklogSelection selection = Boolean.FALSE.equals(handled) ? selected.sparingHandled() : selected;
 		BacklogControl control = this.target.control();
 		BacklogCount confirmed = (confirm != null) ? control.tokens().redeem(confirm, selection) : null;
 		if (confirmed == null) {

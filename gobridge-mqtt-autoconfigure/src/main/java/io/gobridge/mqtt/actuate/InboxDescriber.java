@@ -12,10 +12,12 @@ import java.util.TreeMap;
 
 import io.gobridge.mqtt.actuate.SessionDescription.InboxRoute;
 import io.gobridge.mqtt.inbox.queue.BacklogOrder;
+import io.gobridge.mqtt.inbox.queue.BacklogSelection;
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.router.inbox.BacklogControl;
 import io.gobridge.mqtt.router.inbox.InboxSnapshot;
 import io.gobridge.mqtt.router.inbox.RouteBacklog;
+import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,13 +63,15 @@ record InboxDescriber(MqttSessionParts parts, Instant now) {
 
 	private static SessionDescription.InboxOperation describe(BacklogOrder order) {
 		BacklogOrder.Outcome outcome = order.outcome();
-		if (outcome == null) {
-			return new SessionDescription.InboxOperation(order.route(), order.action().name(), order.target(),
-					"RUNNING", order.total(), order.done(), order.startedAt(), null, null);
-		}
-		return new SessionDescription.InboxOperation(order.route(), order.action().name(), order.target(),
-				outcome.completed() ? "COMPLETED" : "FAILED", order.total(), order.done(), order.startedAt(),
-				outcome.at(), outcome.message());
+		String state = (outcome == null) ? "RUNNING" : outcome.completed() ? "COMPLETED" : "FAILED";
+		BacklogSelection selection = order.selection();
+		// The filter of a finished discard may name a device that was erased.
+		boolean shown = outcome == null || order.action() == BacklogOrder.Action.REPLAY;
+		TopicFilter filter = shown ? selection.topicFilter() : null;
+		return new SessionDescription.InboxOperation(order.route(), order.action().name(), order.target(), state,
+				order.total(), order.done(), order.startedAt(), (outcome != null) ? outcome.at() : null,
+				(outcome != null) ? outcome.message() : null, (filter != null) ? filter.value() : null,
+				selection.from(), selection.olderThan());
 	}
 
 	/**

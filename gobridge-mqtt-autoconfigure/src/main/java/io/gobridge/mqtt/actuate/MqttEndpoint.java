@@ -318,7 +318,7 @@ public final class MqttEndpoint {
 	@WriteOperation
 	public WebEndpointResponse<Object> actOnRoute(@Selector String session, @Selector String kind, @Selector String id,
 			@Selector String action) {
-		return changeRoute(session, kind, id, action, null, null, null, null, null, null, null, null, null, null);
+		return changeRoute(session, kind, id, action, null, null, null, null, null, null, null, null, null, null, null);
 	}
 
 	/**
@@ -341,6 +341,8 @@ public final class MqttEndpoint {
 	 * @param from replays the messages that were received then or later
 	 * @param until replays only those that were received before then
 	 * @param stop whether to stop the route's replay
+	 * @param handled whether a discard with a topic filter also erases the handled
+	 * messages, which is the default
 	 * @return 200 once a skipped message is a dead letter, or a replay is stopped; 202
 	 * once a discard, move or replay is stored; 400 for an invalid field, or with the
 	 * {@code count} and the token to {@code confirm} a discard or replay; 404 if there is
@@ -352,7 +354,7 @@ public final class MqttEndpoint {
 			@Selector String action, @Nullable String route, @Nullable String message, @Nullable String topicFilter,
 			@Nullable OffsetDateTime olderThan, @Nullable String confirm, @Nullable String targetRoute,
 			@Nullable Boolean persist, @Nullable OffsetDateTime from, @Nullable OffsetDateTime until,
-			@Nullable Boolean stop) {
+			@Nullable Boolean stop, @Nullable Boolean handled) {
 		MqttSessionParts parts = this.sessions.find(session);
 		if (parts == null || !"routes".equals(kind)) {
 			return Responses.notFound();
@@ -364,7 +366,7 @@ public final class MqttEndpoint {
 					onlyFor(action, "confirm", confirm, "discard", "replay", "give-up"),
 					onlyFor(action, "targetRoute", targetRoute, "move"), onlyFor(action, "persist", persist, "pause"),
 					onlyFor(action, "from", from, "replay"), onlyFor(action, "until", until, "replay"),
-					onlyFor(action, "stop", stop, "replay"))
+					onlyFor(action, "stop", stop, "replay"), onlyFor(action, "handled", handled, "discard"))
 			.flatMap(Optional::stream)
 			.findFirst()
 			.orElse(null);
@@ -382,8 +384,8 @@ public final class MqttEndpoint {
 			case "dead-letter" -> new DeadLetterBacklogOperation(parts, routeId).run(parts.hasRoute(routeId));
 			case "skip" -> new SkipOperation(parts, routeId).run(message, parts.hasRoute(routeId));
 			case "give-up" -> BacklogTarget.with(parts, routeId, (target) -> new GiveUpOperation(target).run(confirm));
-			case "discard" -> BacklogTarget.with(parts, routeId,
-					(target) -> new DiscardOperation(target).run(target.select(topicFilter, olderThan), confirm));
+			case "discard" -> BacklogTarget.with(parts, routeId, (target) -> new DiscardOperation(target)
+				.run(target.select(topicFilter, olderThan), handled, confirm));
 			case "replay" -> BacklogTarget.with(parts, routeId, (target) -> {
 				ReplayOperation replay = new ReplayOperation(target, this.clock.now());
 				return stops ? replay.stop() : replay.run(from, until, topicFilter, confirm);

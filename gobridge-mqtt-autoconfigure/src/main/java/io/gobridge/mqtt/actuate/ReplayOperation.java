@@ -22,6 +22,8 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
  */
 record ReplayOperation(BacklogTarget target, Instant now) {
 
+	private static final String COMPLETE = "complete";
+
 	private static final String OLDEST = "oldestKept";
 
 	private static final String BEFORE = "beforeOldestKept";
@@ -45,9 +47,12 @@ record ReplayOperation(BacklogTarget target, Instant now) {
 			return count(control.plan(selection), from.toInstant(), confirm != null);
 		}
 		ReplayPlan plan = control.plan(confirmed.selection());
+		if (confirmed.complete()) {
+			plan.requireComplete();
+		}
 		BacklogOrder order = BacklogTarget.await(control.replay(plan), plan::position);
-		// The oldest messages may have gone since the count.
 		Map<String, @Nullable Object> body = describe(order, "REQUESTED");
+		body.put(COMPLETE, plan.isComplete());
 		body.putAll(reach(from.toInstant()));
 		return new WebEndpointResponse<>(body, Responses.ACCEPTED);
 	}
@@ -55,14 +60,18 @@ record ReplayOperation(BacklogTarget target, Instant now) {
 	private WebEndpointResponse<Object> count(ReplayPlan plan, Instant from, boolean refused) {
 		BacklogCount count = BacklogTarget.await(this.target.control().count(plan), plan::position);
 		Map<String, @Nullable Object> reach = reach(from);
-		Object oldest = reach.get(OLDEST);
-		String warning = (oldest == null) ? "No message is kept. "
-				: "The range begins before the oldest kept message, which arrived at " + oldest + ". ";
 		Map<String, @Nullable Object> body = this.target.offer(count, refused,
-				(Boolean.TRUE.equals(reach.get(BEFORE)) ? warning : "") + "This replays " + count.messages()
-						+ " messages");
+				(count.complete() ? "" : warning(reach)) + "This replays " + count.messages() + " messages");
+		body.put(COMPLETE, count.complete());
 		body.putAll(reach);
 		return new WebEndpointResponse<>(body, WebEndpointResponse.STATUS_BAD_REQUEST);
+	}
+
+	private static String warning(Map<String, @Nullable Object> reach) {
+		Object oldest = reach.get(OLDEST);
+		String cause = (oldest == null) ? "No message is kept. " : Boolean.TRUE.equals(reach.get(BEFORE))
+				? "The range begins before the oldest kept message, which arrived at " + oldest + ". " : "";
+		return cause + "The range may be incomplete, so do not delete its rows (docs/replay.md#incomplete-ranges). ";
 	}
 
 	/** The fields that say whether the kept messages reach back to a time. */

@@ -148,7 +148,8 @@ record SessionDescription(String state, @Nullable Boolean leader, @Nullable Stri
 	/** A discard, a move or the like, that runs or has ended. */
 	@JsonInclude(JsonInclude.Include.ALWAYS)
 	record InboxOperation(String route, String action, @Nullable String targetRoute, String state, long total,
-			long done, Instant startedAt, @Nullable Instant endedAt, @Nullable String message) {
+			long done, Instant startedAt, @Nullable Instant endedAt, @Nullable String message,
+			@Nullable String topicFilter, @Nullable Instant from, @Nullable Instant until) {
 	}
 
 	/** One route's backlog, with no {@code catchUp} unless it shrinks or is empty. */

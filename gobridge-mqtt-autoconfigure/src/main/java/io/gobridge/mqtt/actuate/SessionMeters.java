@@ -31,7 +31,7 @@ import io.micrometer.core.instrument.Tags;
 record SessionMeters(MeterBinding meters, SessionClock clock) {
 
 	static final String DEGRADATIONS = "How many things of this kind make the health of the session DEGRADED; "
-			+ "broker-queueing is only a warning, and leaves it UP";
+			+ "broker-queueing and retention-short are only warnings, and leave it UP";
 
 	/** The possible outcomes of a reconciliation that asked the broker for anything. */
 	private static final Set<Reconciler.Outcome> RUNS = EnumSet.complementOf(EnumSet.of(Reconciler.Outcome.IDLE));

@@ -330,6 +330,9 @@ final class DeadLetterRedriver {
 			String remedy = (ex.reason() == RedriveException.Reason.NO_ROUTE) ? remedy(deadLetter) : "";
 			return new RedriveResult(id, Outcome.FAILED, ex.getMessage() + remedy, null);
 		}
+		if (failure instanceof UnnotedRedriveException) {
+			return new RedriveResult(id, Outcome.NOT_DELETED, failure.getMessage(), null);
+		}
 		if (failure instanceof AbandonedRedriveException) {
 			return new RedriveResult(id, Outcome.FAILED, failure.getMessage(), null);
 		}

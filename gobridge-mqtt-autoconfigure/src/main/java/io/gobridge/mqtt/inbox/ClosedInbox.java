@@ -83,6 +83,8 @@ public final class ClosedInbox implements AutoCloseable {
 			// A running replay holds only records that are kept.
 			target.queues.kept().begin(target.log.nextSequence());
 		}
+		target.queues.kept().interrupt();
+		this.queues.kept().interrupt();
 		this.log.space().deleteReserveFile();
 		Qos0Mark mark = new Qos0Mark(this.directory.path());
 		if (mark.isSet()) {

@@ -41,6 +41,7 @@ import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.inbox.queue.QueueSweep;
 import io.gobridge.mqtt.inbox.queue.QueueTable;
 import io.gobridge.mqtt.inbox.queue.RecordSorter;
+import io.gobridge.mqtt.inbox.queue.ReplayNotes;
 import io.gobridge.mqtt.inbox.queue.ReplayOperator;
 import io.gobridge.mqtt.inbox.queue.Retention;
 import io.gobridge.mqtt.inbox.queue.RouteHistory;
@@ -121,6 +122,8 @@ public final class Inbox {
 	private final Retention retention;
 
 	private final ReplayOperator replays;
+
+	private final ReplayNotes replayNotes;
 
 	private final ReadErrors readErrors;
 
@@ -216,7 +219,9 @@ public final class Inbox {
 		this.scanner = new BacklogScanner(this.log, this.queues, settings.session(), this::signal);
 		this.operator = new BacklogOperator(this.log, this.queues, this.scheduler, new OperatorHost());
 		this.mayBeMarked = this.queues.keptFrom() != OwnerTable.KEEPS_NONE || settings.retention() != null;
-		this.retention = new Retention(this.log, this.queues, settings.retention(), settings.ago(), this::rewritten);
+		this.retention = new Retention(this.log, this.queues, settings.retention(), settings.ago(),
+				this.journal.followsCrash(), this::rewritten);
+		this.replayNotes = new ReplayNotes(this.log, this.queues, new OperatorHost());
 		this.replays = new ReplayOperator(this.log, this.queues, this.scheduler, this.scanner, this.retention,
 				this.operator, new OperatorHost());
 		this.qos0Mark = new Qos0Mark(directory.path());
@@ -518,6 +523,11 @@ public final class Inbox {
 		return this.replays;
 	}
 
+	/** The notes for replays, or {@code null} without a retention. */
+	public @Nullable ReplayNotes replayNotes() {
+		return (this.settings.retention() != null) ? this.replayNotes : null;
+	}
+
 	/** When the oldest message that a replay can get arrived, or {@code null}. */
 	public @Nullable Instant oldestKept() {
 		return this.retention.oldest();
@@ -704,6 +714,7 @@ public final class Inbox {
 			more |= commit();
 		}
 		checkRoomForQos0();
+		this.replayNotes.store();
 		more |= this.scanner.advance();
 		if (this.replays.advance()) {
 			setTimer();
@@ -877,6 +888,7 @@ public final class Inbox {
 			makeRoom(() -> 0);
 			this.health.measured(this.log.space().limit(), isMostlyDeadLetters());
 			this.health.checkSize(this.log.bytes());
+			this.health.checkRetention(this.retention.lackingSize(), this.log.space().limit());
 		}
 		this.health.checkDamage();
 		return false;

@@ -7,10 +7,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
-import io.gobridge.mqtt.message.Replayable;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.route.key.KeyExpression;
 import io.gobridge.mqtt.route.key.MessageKeys;
@@ -19,7 +19,6 @@ import io.gobridge.mqtt.route.payload.Reinterpreted;
 import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.route.result.ReturnValues;
 import io.gobridge.mqtt.route.result.StreamedReplies;
-
 import io.gobridge.mqtt.runtime.Futures;
 import org.jspecify.annotations.Nullable;
 
@@ -40,12 +39,12 @@ public final class TransactedMessage {
 	 * not de-duplicate
 	 */
 	TransactedMessage(StagedHandler handler, MqttDelivery delivery, Acknowledgment acknowledgment, RouteContent route,
-			@Nullable KeyExpression expression) throws Exception {
+			@Nullable KeyExpression expression, ToLongFunction<MqttDelivery> replays) throws Exception {
 		this.early = new EarlySettlement(acknowledgment);
 		HandlerInvocation invocation = new HandlerInvocation(delivery, this.early, route);
 		this.input = handler.prepare(invocation);
 		this.key = (expression != null)
-				? key(expression, invocation, this.input).inReplay(Replayable.replayOf(delivery)) : null;
+				? key(expression, invocation, this.input).inReplay(replays.applyAsLong(delivery)) : null;
 	}
 
 	/**

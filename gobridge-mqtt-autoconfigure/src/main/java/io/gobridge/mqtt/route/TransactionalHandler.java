@@ -10,10 +10,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.message.Replayable;
 import io.gobridge.mqtt.publish.HandlerPublishes;
 import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
@@ -57,6 +59,8 @@ public final class TransactionalHandler {
 	 * transaction manager. Empty unless the route has a {@code transactionSize}.
 	 */
 	private final Map<@Nullable HandlerMethod, RouteTransaction> transactions = new IdentityHashMap<>();
+
+	private volatile ToLongFunction<MqttDelivery> replays = Replayable::replayOf;
 
 	private TransactionalHandler(MqttRouteDefinition route, StagedHandler handler, @Nullable Deduplicator deduplicator,
 			SessionClock clock) {
@@ -110,6 +114,11 @@ public final class TransactionalHandler {
 		}
 	}
 
+	/** Sets what tells the number of the replay whose keys a message has. */
+	public void findReplayWith(ToLongFunction<MqttDelivery> replays) {
+		this.replays = replays;
+	}
+
 	/**
 	 * Converts a message, and computes its key if the route de-duplicates. Needs no
 	 * database.
@@ -118,7 +127,7 @@ public final class TransactionalHandler {
 	public TransactedMessage read(MqttDelivery delivery, Acknowledgment acknowledgment) throws Exception {
 		try {
 			return new TransactedMessage(this.handler, delivery, acknowledgment, this.route.content(),
-					(this.deduplicator != null) ? this.deduplicator.expression() : null);
+					(this.deduplicator != null) ? this.deduplicator.expression() : null, this.replays);
 		}
 		catch (MissingKeyException ex) {
 			throw MqttDeduplicationException.missing(ex);

@@ -110,7 +110,10 @@ public record Degradation(Reason reason, String subject, String problem, String 
 		TOPOLOGY_PROVIDER,
 
 		/** An entry in the providers' answer is refused. */
-		TOPOLOGY_ENTRY;
+		TOPOLOGY_ENTRY,
+
+		/** The inbox lacks the room to keep handled messages for its whole retention. */
+		RETENTION_SHORT;
 
 		/**
 		 * The value of the {@code reason} tag of the meter.

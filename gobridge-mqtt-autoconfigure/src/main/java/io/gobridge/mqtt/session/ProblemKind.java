@@ -43,6 +43,9 @@ public enum ProblemKind {
 	INBOX_FILLING(Reason.INBOX_FILLING, Runbook.INBOX_FULL, Effect.STATE, Disclosure.only("the inbox is nearly full"),
 			INBOX_FULL),
 
+	/** The inbox lacks the room to keep handled messages for its whole retention. */
+	RETENTION_SHORT(Reason.RETENTION_SHORT, null, Effect.NONE, Disclosure.NOTHING),
+
 	/** The inbox cannot take QoS 0 messages. */
 	INBOX_DROPPING(Reason.INBOX_DROPPING, Runbook.INBOX_DROPPING, Effect.STATE,
 			Disclosure.only("QoS 0 messages are dropped")),

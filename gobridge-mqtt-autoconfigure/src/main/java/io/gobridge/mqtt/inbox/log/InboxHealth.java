@@ -218,6 +218,28 @@ public final class InboxHealth {
 				howToMakeRoom(byVolume));
 	}
 
+	/**
+	 * Begins or ends the report that handled messages go before their retention ends.
+	 * @param wanted the maximum size that the retention needs, or 0 if it is whole
+	 */
+	public void checkRetention(long wanted, long limit) {
+		if (wanted == 0) {
+			this.degradations.end(ProblemKind.RETENTION_SHORT, "");
+			return;
+		}
+		String keys = this.degradations.keys().common();
+		long megabytes = Math.ceilDiv(Math.max(wanted, limit), 1 << 20);
+		Problem problem = new Problem(ProblemKind.RETENTION_SHORT, "",
+				"the inbox drops handled messages before " + keys
+						+ "inbox.retention ends, so replays cannot reach them",
+				"At the present rate, it needs " + keys + "inbox.max-size=" + megabytes + "MB, and a volume with "
+						+ 2 * megabytes + " MB for it. Or shorten the retention.");
+		if (!this.degradations.has(ProblemKind.RETENTION_SHORT, "")) {
+			logger.warn("Session '{}': {}", this.session, problem.show().text());
+		}
+		this.degradations.begin(problem);
+	}
+
 	private String howToMakeRoom(boolean onVolume) {
 		String shrink = this.mostlyDeadLetters ? "Most of it is dead letters: let their store take them"
 				: "Find the route with the backlog and let it catch up, or discard some of that with the mqtt endpoint";

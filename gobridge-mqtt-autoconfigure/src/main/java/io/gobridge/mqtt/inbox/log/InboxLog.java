@@ -360,7 +360,7 @@ public final class InboxLog<O extends RecordOwner> {
 			// The file of the active segment was deleted from outside. Writes to the open
 			// file would still succeed, but their data would be lost.
 			seal();
-			if (!last.shares.isEmpty()) {
+			if (!last.shares.isEmpty() || keeps(last)) {
 				markDamaged(last);
 			}
 		}
@@ -424,8 +424,8 @@ public final class InboxLog<O extends RecordOwner> {
 	}
 
 	/** Gives kept records of a segment to a new owner, without changing the file. */
-	public void adopt(Segment<O> segment, O owner, LongStream sequences) throws IOException {
-		owner.backlog += segment.adopt(owner, sequences);
+	public void adopt(Segment<O> segment, O owner, LongStream sequences, long bytes) throws IOException {
+		owner.backlog += segment.adopt(owner, sequences, bytes);
 		this.dirty = true;
 	}
 
@@ -474,6 +474,7 @@ public final class InboxLog<O extends RecordOwner> {
 		this.owners.writeTrailer(fields);
 		if (this.owners.keptFrom() != OwnerTable.KEEPS_NONE) {
 			this.segments.values().forEach((segment) -> segment.writeKept(fields));
+			this.owners.writeEnd(fields);
 		}
 		return fields.toByteArray();
 	}
@@ -495,6 +496,7 @@ public final class InboxLog<O extends RecordOwner> {
 			for (Segment<O> segment : listed.values()) {
 				segment.readKept(fields, owners);
 			}
+			this.owners.readEnd(fields);
 		}
 		return listed;
 	}

@@ -170,7 +170,12 @@ public final class InboxSpace {
 				: Math.min(own, this.room.share(bytes, needed, this.usable - this.appended - this.reserve));
 	}
 
-	/** The size up to which the log may keep records that are being replayed. */
+	/** The maximum size that leaves room for this many bytes of kept records. */
+	public static long sizeForKept(double bytes) {
+		return (long) Math.min(UNLIMITED, bytes / KEPT);
+	}
+
+	/** The size of all backlogs up to which a replay is accepted. */
 	public long limitForReplayed() {
 		return this.exhausted ? 0 : (long) (REPLAYED * this.limit);
 	}

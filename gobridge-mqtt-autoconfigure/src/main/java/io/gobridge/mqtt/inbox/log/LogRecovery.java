@@ -93,6 +93,9 @@ public final class LogRecovery<O extends RecordOwner> {
 			Path file = Segment.path(directory, first);
 			boolean mergedIntoPrevious = first <= last;
 			if (mergedIntoPrevious || (!files.contains(first) && Files.exists(InboxLog.finishedMarker(file)))) {
+				if (known != null && !mergedIntoPrevious) {
+					this.log.owners.lost(known.latest());
+				}
 				this.log.discard(file);
 				continue;
 			}
@@ -102,8 +105,11 @@ public final class LogRecovery<O extends RecordOwner> {
 				last = segment.last;
 				this.log.recoveredEnd = Math.max(this.log.recoveredEnd, last + 1);
 			}
-			else if (known != null && !known.shares.isEmpty() && !files.contains(first)) {
-				this.log.health.missing(known.path, known.unfinishedCount() + " unhandled messages were in it");
+			else {
+				this.log.owners.lost(OwnerTable.UNKNOWN_ARRIVAL);
+				if (known != null && !known.shares.isEmpty() && !files.contains(first)) {
+					this.log.health.missing(known.path, known.unfinishedCount() + " unhandled messages were in it");
+				}
 			}
 			this.log.neverUse(Math.max(first, last));
 		}
@@ -143,6 +149,7 @@ public final class LogRecovery<O extends RecordOwner> {
 				this.log.health.damaged(file, "a part is unreadable");
 				segment.damaged = true;
 				segment.damageReported = true;
+				this.log.owners.lost(OwnerTable.UNKNOWN_ARRIVAL);
 				skipUnseenNumbers(segment);
 			}
 			// Sync the segment before relying on it. The previous process may have been

@@ -16,6 +16,9 @@ public interface OwnerTable<O extends RecordOwner> extends InboxRecord.OwnerLook
 
 	long KEEPS_NONE = Long.MAX_VALUE;
 
+	/** Stands for any time before the log is opened next. */
+	long UNKNOWN_ARRIVAL = Long.MAX_VALUE - 1;
+
 	/**
 	 * Finds or recreates the owner of a stored record, while the log is being opened.
 	 * @param checkpointEnd the first sequence number that was still unused when the
@@ -54,6 +57,21 @@ public interface OwnerTable<O extends RecordOwner> extends InboxRecord.OwnerLook
 
 	/** Reads the data that {@link #writeTrailer} has written. */
 	default void readTrailer(FieldReader checkpoint, Path directory) {
+	}
+
+	/** Writes the last part of a checkpoint, while finished records are kept. */
+	default void writeEnd(FieldWriter checkpoint) {
+	}
+
+	/** Reads the part that {@link #writeEnd} has written, which may be missing. */
+	default void readEnd(FieldReader checkpoint) {
+	}
+
+	/**
+	 * Called when kept records may be lost through damage.
+	 * @param latestArrival in milliseconds of the epoch, or {@link #UNKNOWN_ARRIVAL}
+	 */
+	default void lost(long latestArrival) {
 	}
 
 	/**

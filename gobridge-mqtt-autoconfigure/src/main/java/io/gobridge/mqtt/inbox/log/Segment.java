@@ -192,8 +192,8 @@ public final class Segment<O extends RecordOwner> {
 		}
 	}
 
-	/** Makes records unfinished for a new owner, and returns how many. */
-	long adopt(O owner, LongStream sequences) throws IOException {
+	/** Makes records of some size unfinished for a new owner, and returns how many. */
+	long adopt(O owner, LongStream sequences, long bytes) throws IOException {
 		SequenceBits adopted = new SequenceBits();
 		Share share = new Share();
 		sequences.forEachOrdered((sequence) -> {
@@ -202,8 +202,8 @@ public final class Segment<O extends RecordOwner> {
 			share.last = sequence;
 		});
 		if (share.count > 0) {
-			// Upper bounds are enough, and save reading the file.
-			share.bytes = this.recordBytes;
+			share.bytes = bytes;
+			// A bound is enough, and saves reading the file.
 			share.oldest = this.earliest;
 			this.adoptions.put(owner, new Adoption(adopted, adopted.encode()));
 			this.shares.put(owner, share);

@@ -140,6 +140,7 @@ public final class SegmentRewriter<O extends RecordOwner> {
 	private void copy(Segment<O> source, Segment<O> target, FrameFile file) throws IOException {
 		long unfinished = source.unfinishedCount();
 		if (Files.notExists(source.path)) {
+			this.log.owners.lost(source.latest());
 			if (!source.damageReported) {
 				this.log.health.missing(source.path, unfinished + " unhandled messages were in it");
 				source.damageReported = true;
@@ -149,7 +150,11 @@ public final class SegmentRewriter<O extends RecordOwner> {
 		long[] readable = { 0 };
 		this.unreadable = source.damaged;
 		boolean intact = source.scan(this.log.owners, (record) -> readable[0] += copy(record, source, target, file));
-		if ((this.unreadable || !intact) && !source.damageReported) {
+		if (!this.unreadable && intact) {
+			return;
+		}
+		this.log.owners.lost(source.latest());
+		if (!source.damageReported) {
 			this.log.health.damaged(source.path, (unfinished > readable[0])
 					? (unfinished - readable[0]) + " unhandled messages are unreadable" : "a part is unreadable");
 			source.damageReported = true;

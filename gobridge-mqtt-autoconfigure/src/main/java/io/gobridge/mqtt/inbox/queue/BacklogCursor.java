@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
 
 import io.gobridge.mqtt.inbox.log.InboxLog;
@@ -57,6 +58,9 @@ public final class BacklogCursor {
 	 */
 	private LongSupplier allFrom = () -> Long.MAX_VALUE;
 
+	/** The queues whose unfinished records are visited. */
+	private BiPredicate<BacklogSelection, InboxQueue> reaches = BacklogSelection::includes;
+
 	/** Creates a cursor that begins after a sequence number. */
 	public BacklogCursor(BacklogSelection selection, long after) {
 		this.selection = selection;
@@ -104,6 +108,12 @@ public final class BacklogCursor {
 		this.allFrom = queues::keptFrom;
 	}
 
+	/** Lets the cursor visit all that an erasure removes. */
+	void includeErased(QueueTable queues) {
+		includeKept(queues);
+		this.reaches = BacklogSelection::discardsFrom;
+	}
+
 	void restart() {
 		this.position = this.after + 1;
 		this.segment = null;
@@ -116,7 +126,10 @@ public final class BacklogCursor {
 		if (this.selection.endSequence() == Long.MAX_VALUE) {
 			this.selection = this.selection.endingAt(log.nextSequence(), this.selection.endQueue());
 		}
-		List<InboxQueue> own = queues.all().stream().filter(this.selection::includes).toList();
+		List<InboxQueue> own = queues.all()
+			.stream()
+			.filter((queue) -> this.reaches.test(this.selection, queue))
+			.toList();
 		Segment<InboxQueue> next = nextSegment(log, own);
 		if (next == null) {
 			return Step.ENDED;
@@ -186,7 +199,7 @@ public final class BacklogCursor {
 
 	private boolean visit(InboxRecord<InboxQueue> record, Visitor visitor) throws IOException {
 		List<InboxQueue> owners = record.unfinishedOwners();
-		owners.removeIf((queue) -> !this.selection.includes(queue));
+		owners.removeIf((queue) -> !this.reaches.test(this.selection, queue));
 		boolean wanted = !owners.isEmpty() || record.sequence() >= this.allFrom.getAsLong();
 		if (wanted && !visitor.visit(record, owners, isSelected(record))) {
 			return false;

@@ -18,7 +18,7 @@ public final class BacklogOrder {
 
 	private final Action action;
 
-	private final BacklogSelection selection;
+	private volatile BacklogSelection selection;
 
 	private final @Nullable String target;
 
@@ -66,6 +66,11 @@ public final class BacklogOrder {
 
 	public BacklogSelection selection() {
 		return this.selection;
+	}
+
+	/** Completes the selection of an order that was read from a checkpoint. */
+	void restore(BacklogSelection selection) {
+		this.selection = selection;
 	}
 
 	public @Nullable String target() {
@@ -119,7 +124,7 @@ public final class BacklogOrder {
 
 	/** Whether it also removes the kept messages that it selects, for all routes. */
 	boolean erases() {
-		return this.action == Action.DISCARD && this.selection.topicFilter() != null;
+		return this.action == Action.DISCARD && this.selection.erases();
 	}
 
 	/** Whether this order is the replay to which the messages of a key belong. */
@@ -174,7 +179,7 @@ public final class BacklogOrder {
 		String filter = fields.readOptionalText();
 		Instant olderThan = fields.readBoolean() ? Instant.ofEpochSecond(fields.readLong(), fields.readInt()) : null;
 		BacklogSelection selection = new BacklogSelection(route, (filter != null) ? TopicFilter.of(filter) : null,
-				olderThan, fields.readLong(), fields.readLong(), null);
+				olderThan, fields.readLong(), fields.readLong(), null, false);
 		BacklogOrder order = new BacklogOrder(action, selection, fields.readOptionalText(), fields.readLong(),
 				Instant.ofEpochMilli(fields.readLong()));
 		order.done = fields.readLong();

@@ -114,7 +114,7 @@ public final class BacklogOrderBook {
 	/** Whether a record is to be discarded from a queue. */
 	public boolean discards(InboxQueue queue, InboxRecord<?> record, byte[] value) {
 		for (BacklogOrder order : this.orders) {
-			if (order.isRunning(BacklogOrder.Action.DISCARD) && order.selection().includes(queue, record, value)) {
+			if (order.isRunning(BacklogOrder.Action.DISCARD) && order.selection().discards(queue, record, value)) {
 				return true;
 			}
 		}
@@ -165,6 +165,22 @@ public final class BacklogOrderBook {
 	private static void write(FieldWriter checkpoint, List<BacklogOrder> orders) {
 		checkpoint.writeInt(orders.size());
 		orders.forEach((order) -> order.write(checkpoint));
+	}
+
+	/** Writes which discards spare the kept messages. */
+	void writeSparing(FieldWriter checkpoint) {
+		QueueKey.writeTexts(checkpoint,
+				this.orders.stream()
+					.filter((order) -> order.outcome() == null && order.selection().sparesHandled())
+					.map(BacklogOrder::route)
+					.toList());
+	}
+
+	void readSparing(FieldReader checkpoint) {
+		List<String> routes = QueueKey.readTexts(checkpoint);
+		running(BacklogOrder.Action.DISCARD).stream()
+			.filter((order) -> routes.contains(order.route()))
+			.forEach((order) -> order.restore(order.selection().sparingHandled()));
 	}
 
 	void read(FieldReader checkpoint, Path directory) {

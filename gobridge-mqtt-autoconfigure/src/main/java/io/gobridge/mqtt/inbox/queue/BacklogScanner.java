@@ -61,6 +61,12 @@ public final class BacklogScanner {
 		return submit(new Scan<>(plan.cursor) {
 
 			@Override
+			BacklogCursor.Step step() throws IOException {
+				BacklogCursor.Step step = plan.match().advance(BacklogScanner.this.log, BacklogScanner.this.queues);
+				return (step == BacklogCursor.Step.ENDED) ? super.step() : step;
+			}
+
+			@Override
 			public boolean visit(InboxRecord<InboxQueue> record, List<InboxQueue> owners, boolean selected)
 					throws IOException {
 				plan.visit(record);
@@ -132,8 +138,7 @@ public final class BacklogScanner {
 		 */
 		boolean advance() {
 			try {
-				BacklogCursor.Step step = this.cursor.advance(BacklogScanner.this.log, BacklogScanner.this.queues,
-						this);
+				BacklogCursor.Step step = step();
 				if (step == BacklogCursor.Step.STOPPED || step == BacklogCursor.Step.ENDED) {
 					this.result.complete(finish(step == BacklogCursor.Step.STOPPED));
 				}
@@ -146,6 +151,10 @@ public final class BacklogScanner {
 				this.result.completeExceptionally(ex);
 			}
 			return true;
+		}
+
+		BacklogCursor.Step step() throws IOException {
+			return this.cursor.advance(BacklogScanner.this.log, BacklogScanner.this.queues, this);
 		}
 
 		abstract T finish(boolean stopped);
@@ -195,7 +204,7 @@ public final class BacklogScanner {
 
 		CountScan(BacklogCursor cursor) {
 			super(cursor);
-			if (cursor.selection().topicFilter() != null) {
+			if (cursor.selection().erases()) {
 				cursor.includeKept(BacklogScanner.this.queues);
 			}
 		}
@@ -222,7 +231,7 @@ public final class BacklogScanner {
 
 		@Override
 		BacklogCount finish(boolean stopped) {
-			return new BacklogCount(this.messages + this.handled, this.cursor.selection(), this.handled);
+			return new BacklogCount(this.messages + this.handled, this.cursor.selection(), this.handled, false);
 		}
 
 	}

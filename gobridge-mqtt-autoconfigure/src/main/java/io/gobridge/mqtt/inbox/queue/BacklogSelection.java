@@ -19,23 +19,43 @@ import org.jspecify.annotations.Nullable;
  * the route's earlier replays
  * @param from for a replay, the earliest time at which the message may have arrived;
  * otherwise {@code null}
+ * @param sparesHandled whether a discard with a topic filter leaves the kept messages
  */
 public record BacklogSelection(String route, @Nullable TopicFilter topicFilter, @Nullable Instant olderThan,
-		long endSequence, long endQueue, @Nullable Instant from) {
+		long endSequence, long endQueue, @Nullable Instant from, boolean sparesHandled) {
 
 	/** Creates a selection with no limit on sequence or queue numbers. */
 	public static BacklogSelection of(String route, @Nullable TopicFilter topicFilter, @Nullable Instant olderThan) {
-		return new BacklogSelection(route, topicFilter, olderThan, Long.MAX_VALUE, Long.MAX_VALUE, null);
+		return new BacklogSelection(route, topicFilter, olderThan, Long.MAX_VALUE, Long.MAX_VALUE, null, false);
 	}
 
 	public BacklogSelection endingAt(long endSequence, long endQueue) {
-		return new BacklogSelection(this.route, this.topicFilter, this.olderThan, endSequence, endQueue, this.from);
+		return new BacklogSelection(this.route, this.topicFilter, this.olderThan, endSequence, endQueue, this.from,
+				this.sparesHandled);
 	}
 
 	/** The selection of a replay that begins at a time. */
 	public BacklogSelection since(Instant from) {
+		return new BacklogSelection(this.route, this.topicFilter, this.olderThan, this.endSequence, this.endQueue, from,
+				this.sparesHandled);
+	}
+
+	/** The selection of a discard that takes only the backlog. */
+	public BacklogSelection sparingHandled() {
 		return new BacklogSelection(this.route, this.topicFilter, this.olderThan, this.endSequence, this.endQueue,
-				from);
+				this.from, true);
+	}
+
+	/**
+	 * Whether a discard also removes the kept messages that it selects, for all routes.
+	 */
+	boolean erases() {
+		return this.topicFilter != null && !this.sparesHandled;
+	}
+
+	/** Whether a discard takes messages from a queue. An erasure reaches all replays. */
+	boolean discardsFrom(QueueProgress queue) {
+		return includes(queue) || (erases() && queue.key.isReplay());
 	}
 
 	boolean includes(QueueProgress queue) {
@@ -64,8 +84,8 @@ public record BacklogSelection(String route, @Nullable TopicFilter topicFilter, 
 		return this.topicFilter == null || this.topicFilter.matches(MessageCodec.topic(value));
 	}
 
-	boolean includes(QueueProgress queue, InboxRecord<?> record, byte[] value) {
-		return includes(queue) && mayInclude(record.sequence(), record.receivedAt()) && matches(value);
+	boolean discards(QueueProgress queue, InboxRecord<?> record, byte[] value) {
+		return discardsFrom(queue) && mayInclude(record.sequence(), record.receivedAt()) && matches(value);
 	}
 
 	/**

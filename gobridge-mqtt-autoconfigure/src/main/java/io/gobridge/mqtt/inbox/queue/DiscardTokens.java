@@ -32,7 +32,8 @@ public final class DiscardTokens {
 
 	public String issue(BacklogCount count) {
 		BacklogSelection selection = count.selection();
-		String numbers = Stream.of(count.messages(), selection.endSequence(), selection.endQueue())
+		String numbers = Stream
+			.of(count.messages(), selection.endSequence(), selection.endQueue(), count.complete() ? 1L : 0L)
 			.map((number) -> Long.toString(number, RADIX))
 			.collect(Collectors.joining("-"));
 		TopicFilter filter = selection.topicFilter();
@@ -41,6 +42,7 @@ public final class DiscardTokens {
 			.writeText((filter != null) ? filter.value() : null)
 			.writeText(Objects.toString(selection.olderThan(), null))
 			.writeText(Objects.toString(selection.from(), null))
+			.writeBoolean(selection.sparesHandled())
 			.toByteArray();
 		return numbers + "-" + HexFormat.of().formatHex(sign(signed), 0, SIGNATURE_BYTES);
 	}
@@ -50,12 +52,13 @@ public final class DiscardTokens {
 	 * for this selection.
 	 */
 	public @Nullable BacklogCount redeem(String token, BacklogSelection selection) {
-		if (!token.matches("([0-9a-z]{1,12}-){3}[0-9a-f]+")) {
+		if (!token.matches("([0-9a-z]{1,12}-){4}[0-9a-f]+")) {
 			return null;
 		}
 		String[] parts = token.split("-", -1);
 		BacklogCount count = new BacklogCount(Long.parseLong(parts[0], RADIX),
-				selection.endingAt(Long.parseLong(parts[1], RADIX), Long.parseLong(parts[2], RADIX)), 0);
+				selection.endingAt(Long.parseLong(parts[1], RADIX), Long.parseLong(parts[2], RADIX)), 0,
+				parts[3].equals("1"));
 		return issue(count).equals(token) ? count : null;
 	}
 

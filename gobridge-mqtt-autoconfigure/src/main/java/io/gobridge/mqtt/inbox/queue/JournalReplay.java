@@ -113,10 +113,14 @@ public final class JournalReplay {
 
 	private void noteFinished(Subject subject) {
 		InboxQueue queue = this.queues.find(Math.abs(subject.queue()));
-		if (queue != null && subject.queue() < 0) {
+		// The checkpoint has the notes of what it has finished, and they may be newer.
+		if (queue == null || !queue.isUnfinished(subject.sequence())) {
+			return;
+		}
+		if (subject.queue() < 0) {
 			this.queues.kept().note(subject.sequence(), KeptMessages.Fate.LEFT_OUT, queue.key.route());
 		}
-		else if (queue != null && queue.isUnfinished(subject.sequence())) {
+		else {
 			this.finished.computeIfAbsent(queue, (absent) -> new TreeSet<>()).add(subject.sequence());
 		}
 	}

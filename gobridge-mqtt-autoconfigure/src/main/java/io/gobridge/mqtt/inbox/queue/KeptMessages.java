@@ -5,8 +5,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 
 import io.gobridge.mqtt.inbox.log.InboxRecord;
 import io.gobridge.mqtt.inbox.log.OwnerTable;
@@ -21,9 +23,26 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * A frame names the routes of each record, so a handled record needs nothing more. Any
  * other {@link Fate} is a {@link Note}. Notes stay in memory and in the checkpoint, until
- * a rewrite of their segment stores them in the frames.
+ * a rewrite of their segment stores them in the frames. For its route, a note in memory
+ * replaces those in the frame.
  */
 public final class KeptMessages {
+
+	/** The version of the format of {@link #writeHistory}. */
+	private static final int HISTORY_FORMAT = 1;
+
+	final ReplayGaps gaps = new ReplayGaps();
+
+	final ReplayRounds rounds = new ReplayRounds();
+
+	/** The redriven messages whose records have yet to be found. */
+	final List<Redriven> redriven = new ArrayList<>();
+
+	/**
+	 * From this sequence number on, a message that has expired unhandled has a note.
+	 * Earlier ones were kept without the history.
+	 */
+	private long expiriesNotedFrom = Long.MAX_VALUE;
 
 	/** Finds a queue by its number. */
 	private final LongFunction<@Nullable InboxQueue> queues;
@@ -58,6 +77,30 @@ public final class KeptMessages {
 		this.from = Math.min(this.from, sequence);
 	}
 
+	/**
+	 * Continues the history in a new run of the inbox.
+	 * @param sequence the run's first sequence number
+	 * @param before the last millisecond before the run
+	 * @param crashed whether the last run may not have stored which messages it has begun
+	 */
+	void resume(long sequence, long before, boolean crashed) {
+		if (crashed || this.gaps.common() == ReplayGaps.OPEN) {
+			this.rounds.begins(ReplayRounds.ALL_ROUTES, before + 1);
+		}
+		this.gaps.close(before);
+		this.expiriesNotedFrom = Math.min(this.expiriesNotedFrom, sequence);
+	}
+
+	/** Records that messages up to now are missing, as after an import. */
+	public void interrupt() {
+		this.gaps.addUntil(ReplayGaps.OPEN);
+	}
+
+	/** Whether a record without a note was handled, and has not expired unhandled. */
+	boolean notesExpiry(long sequence) {
+		return sequence >= this.expiriesNotedFrom;
+	}
+
 	/** Stops keeping the records before a sequence number. */
 	void dropBefore(long sequence) {
 		this.from = Math.max(this.from, sequence);
@@ -66,8 +109,15 @@ public final class KeptMessages {
 
 	void note(long sequence, Fate fate, String route) {
 		if (sequence >= this.from) {
-			this.notes.computeIfAbsent(sequence, (absent) -> new ArrayList<>(1)).add(new Note(fate, route));
+			List<Note> own = this.notes.computeIfAbsent(sequence, (absent) -> new ArrayList<>(1));
+			own.removeIf((note) -> note.route.equals(route));
+			own.add(new Note(fate, route));
 		}
+	}
+
+	/** Whether a record was erased, and no rewrite has removed it yet. */
+	boolean awaitsErasure(long sequence) {
+		return this.notes.getOrDefault(sequence, List.of()).contains(Note.ERASED);
 	}
 
 	/**
@@ -91,18 +141,59 @@ public final class KeptMessages {
 
 	/** What has become of a record, for each route that has finished it. */
 	List<Note> notesOf(InboxRecord<InboxQueue> record) {
-		List<Note> found = new ArrayList<>(this.notes.getOrDefault(record.sequence(), List.of()));
+		List<Note> newer = this.notes.getOrDefault(record.sequence(), List.of());
+		List<Note> found = new ArrayList<>(newer);
 		for (Recipient recipient : record.recipients()) {
 			String route = QueueKey.routeOf(recipient.encodedKey());
 			InboxQueue queue = this.queues.apply(recipient.number());
 			if (recipient.isNote()) {
-				found.add(new Note(Fate.ALL.get((int) -recipient.number()), route));
+				if (newer.stream().noneMatch((note) -> note.route.equals(route))) {
+					found.add(new Note(Fate.ALL.get((int) -recipient.number()), route));
+				}
 			}
 			else if (!route.isEmpty() && (queue == null || !queue.isUnfinished(record.sequence()))) {
 				found.add(new Note(Fate.FINISHED, route));
 			}
 		}
 		return found;
+	}
+
+	/** Whether a route with these ids has handled a record with these notes. */
+	static boolean isHandledBy(Set<String> ids, List<Note> notes) {
+		boolean handled = false;
+		for (Note note : notes) {
+			if (ids.contains(note.route)) {
+				if (note.fate == Fate.LEFT_OUT) {
+					return false;
+				}
+				handled |= !notes.contains(new Note(Fate.DISCARDED, note.route));
+			}
+		}
+		return handled;
+	}
+
+	/**
+	 * Erases a record. That is a gap for the routes that have handled it, or still will.
+	 * @param leaving the queues from which it is discarded
+	 */
+	void erase(InboxRecord<InboxQueue> record, Predicate<InboxQueue> leaving) {
+		long time = record.receivedAt();
+		List<Note> notes = notesOf(record);
+		for (Note note : notes) {
+			if (note.fate == Fate.FINISHED && isHandledBy(Set.of(note.route), notes)) {
+				this.gaps.add(note.route, time, time);
+			}
+		}
+		for (InboxQueue queue : record.unfinishedOwners()) {
+			QueueKey.Kind kind = queue.key.kind();
+			if (kind == QueueKey.Kind.ROUTE && !leaving.test(queue)) {
+				this.gaps.add(queue.key.route(), time, time);
+			}
+			else if (kind == QueueKey.Kind.COVERED || kind == QueueKey.Kind.UNMATCHED) {
+				this.gaps.addUntil(time);
+			}
+		}
+		note(record.sequence(), Fate.ERASED, "");
 	}
 
 	/** Whether a record stays after its routes have finished it. */
@@ -134,20 +225,14 @@ public final class KeptMessages {
 	@Nullable InboxRecord<InboxQueue> copyOf(InboxRecord<InboxQueue> record, List<InboxQueue> owners) {
 		List<Note> notes = (record.sequence() >= this.from) ? notesOf(record) : List.of();
 		boolean kept = record.sequence() >= this.from && !notes.contains(Note.ERASED);
-		List<InboxQueue> left = kept ? owners : owners.stream().filter((queue) -> !misses(queue, record)).toList();
-		if (left.isEmpty() && (!kept || notes.isEmpty() || record.receivedAt() < this.expiredBefore)) {
+		if (owners.isEmpty() && (!kept || notes.isEmpty())) {
 			return null;
 		}
-		return record.with(left, notes.stream().distinct().map(this::encode).toList());
-	}
-
-	/** Whether a replay loses a record that is no longer kept. If so, that is counted. */
-	private boolean misses(InboxQueue queue, InboxRecord<InboxQueue> record) {
-		boolean misses = queue.key.isReplay() && queue.isUnread(record.sequence());
-		if (misses) {
-			this.orders.countMissed(queue.key);
+		if (owners.isEmpty() && record.receivedAt() < this.expiredBefore) {
+			this.gaps.addUntil(record.receivedAt());
+			return null;
 		}
-		return misses;
+		return record.with(owners, notes.stream().distinct().map(this::encode).toList());
 	}
 
 	private Recipient encode(Note note) {
@@ -180,6 +265,32 @@ public final class KeptMessages {
 		}
 	}
 
+	/** Writes the end of a checkpoint, which releases without a history do not read. */
+	void writeHistory(FieldWriter checkpoint) {
+		this.gaps.write(checkpoint.writeInt(HISTORY_FORMAT).writeLong(this.expiriesNotedFrom));
+		this.rounds.write(checkpoint, this.gaps.common());
+		checkpoint.writeInt(this.redriven.size());
+		this.redriven.forEach((message) -> message.write(checkpoint));
+		this.orders.writeSparing(checkpoint);
+	}
+
+	/** Without a history that it can read, the inbox has a gap until it is opened. */
+	void readHistory(FieldReader checkpoint) {
+		if (checkpoint.hasRemaining() && checkpoint.readInt() == HISTORY_FORMAT) {
+			this.expiriesNotedFrom = checkpoint.readLong();
+			this.gaps.read(checkpoint);
+			this.rounds.read(checkpoint);
+			for (int count = checkpoint.readInt(); count > 0; count--) {
+				this.redriven.add(Redriven.read(checkpoint));
+			}
+			this.orders.readSparing(checkpoint);
+			this.orders.all()
+				.forEach((order) -> this.rounds.selectionOf(order.startedAt().toEpochMilli())
+					.filter((selection) -> order.action() == BacklogOrder.Action.REPLAY)
+					.ifPresent(order::restore));
+		}
+	}
+
 	/**
 	 * What has become of a record. The positions are stored, and must never change. In a
 	 * frame, the negated position stands in place of a queue's number.
@@ -189,7 +300,10 @@ public final class KeptMessages {
 		/** The route has finished it. Another note may say how. */
 		FINISHED,
 
-		/** The route has made it a dead letter or a stored retry, or found it a copy. */
+		/**
+		 * The route has made it a dead letter or a stored retry, or found it a copy or
+		 * expired.
+		 */
 		LEFT_OUT,
 
 		/** An operator has discarded it from the route's backlog. */

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.inbox.log.InboxLog;
 import io.gobridge.mqtt.inbox.log.InboxRecord;
@@ -82,7 +83,7 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 		this.applySettlements = applySettlements;
 		this.cursor = new BacklogCursor(order.selection(), 0);
 		if (order.erases()) {
-			this.cursor.includeKept(queues);
+			this.cursor.includeErased(queues);
 		}
 	}
 
@@ -97,7 +98,7 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 	void begin() {
 		BacklogSelection selection = this.order.selection();
 		for (InboxQueue queue : this.queues.all()) {
-			if (selection.includes(queue)) {
+			if (selection.discardsFrom(queue)) {
 				this.parked += queue.parkedCount();
 				queue.handedOut()
 					.stream()
@@ -147,7 +148,7 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 			if (mayRewrite()) {
 				return false;
 			}
-			this.order.progress(this.order.done() + erase(record, owners.isEmpty()));
+			this.order.progress(this.order.done() + erase(record, owners));
 		}
 		boolean finished = false;
 		for (InboxQueue queue : owners) {
@@ -162,7 +163,7 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 			if (selected && queue.isUnread(sequence)) {
 				this.queues.kept().discarded(queue, sequence);
 				this.log.finish(queue, sequence, record.size(), record.receivedAt());
-				finished = true;
+				finished |= isOwn(queue);
 			}
 			else if (selected) {
 				this.inUse.add(new InUse(queue, sequence, record.size(), record.receivedAt()));
@@ -184,10 +185,15 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 	}
 
 	/** Erases a record, and returns 1 if it was counted as a handled message. */
-	private int erase(InboxRecord<InboxQueue> record, boolean outsideBacklog) {
-		boolean handled = outsideBacklog && this.queues.kept().isHandled(record);
-		this.queues.kept().note(record.sequence(), KeptMessages.Fate.ERASED, "");
+	private int erase(InboxRecord<InboxQueue> record, List<InboxQueue> owners) {
+		boolean handled = owners.stream().noneMatch(this::isOwn) && this.queues.kept().isHandled(record);
+		this.queues.kept().erase(record, this::isOwn);
 		return handled ? 1 : 0;
+	}
+
+	/** Whether a queue belongs to the discard's route, and is not another's replay. */
+	private boolean isOwn(InboxQueue queue) {
+		return this.order.selection().includes(queue);
 	}
 
 	private boolean mayRewrite() {
@@ -227,36 +233,43 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 			return owners;
 		}
 		if (isToBeErased(record)) {
-			this.erased += erase(record, owners.stream().noneMatch(selection::includes));
+			this.erased += erase(record, owners);
 		}
 		List<InboxQueue> leaving = owners.stream()
-			.filter((queue) -> queue.isUnread(record.sequence()) && selection.includes(queue))
+			.filter((queue) -> queue.isUnread(record.sequence()) && selection.discardsFrom(queue))
 			.toList();
 		leaving.forEach((queue) -> this.queues.kept().discarded(queue, record.sequence()));
-		if (owners.removeAll(leaving)) {
+		owners.removeAll(leaving);
+		if (leaving.stream().anyMatch(this::isOwn)) {
 			this.dropped++;
 		}
 		return owners;
 	}
 
 	private void withdraw() {
-		if (this.inUse.isEmpty()) {
-			return;
-		}
-		Set<Long> chosen = new HashSet<>();
-		this.inUse.forEach((record) -> chosen.add(record.sequence));
-		Set<Long> kept = this.routes.withdraw(this.order.route(), chosen::contains);
+		this.inUse.stream()
+			.collect(Collectors.groupingBy((record) -> record.queue.key.route()))
+			.forEach(this::withdraw);
+		this.inUse.clear();
+	}
+
+	private void withdraw(String route, List<InUse> records) {
+		Set<Long> chosen = records.stream().map(InUse::sequence).collect(Collectors.toSet());
+		Set<Long> kept = route.equals(this.order.route()) ? this.routes.withdraw(route, chosen::contains)
+				: this.routes.takeBack(route, chosen::contains);
 		// Apply the settlements first, so that messages which the route has just handled
 		// do not count as discarded.
 		this.applySettlements.run();
-		for (InUse record : this.inUse) {
+		for (InUse record : records) {
 			if (!kept.contains(record.sequence) && record.queue.isUnfinished(record.sequence)) {
 				this.queues.kept().discarded(record.queue, record.sequence);
 				this.log.finish(record.queue, record.sequence, record.size, record.receivedAt);
-				count(1);
+				count(isOwn(record.queue) ? 1 : 0);
+			}
+			else if (this.order.erases()) {
+				this.queues.kept().gaps.add(route, record.receivedAt, record.receivedAt);
 			}
 		}
-		this.inUse.clear();
 	}
 
 	private void count(long messages) {

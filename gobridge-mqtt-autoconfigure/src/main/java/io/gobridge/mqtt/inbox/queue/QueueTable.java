@@ -214,6 +214,21 @@ public final class QueueTable implements OwnerTable<InboxQueue> {
 	}
 
 	@Override
+	public void writeEnd(FieldWriter checkpoint) {
+		this.kept.writeHistory(checkpoint);
+	}
+
+	@Override
+	public void readEnd(FieldReader checkpoint) {
+		this.kept.readHistory(checkpoint);
+	}
+
+	@Override
+	public void lost(long latestArrival) {
+		this.kept.gaps.addUntil(latestArrival);
+	}
+
+	@Override
 	public Map<Long, InboxQueue> read(FieldReader checkpoint) {
 		this.nextNumber = checkpoint.readLong();
 		this.firstNewNumber = this.nextNumber;

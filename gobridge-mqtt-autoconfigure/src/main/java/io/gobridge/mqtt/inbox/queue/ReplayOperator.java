@@ -146,8 +146,8 @@ public final class ReplayOperator {
 		this.starts.forEach(Start::tryPass);
 		for (BacklogOrder replay : this.operator.running(Action.REPLAY)) {
 			if (updateProgress(replay) == 0) {
-				this.operator.endNow(replay, true, (replay.missed == 0) ? null : replay.missed
-						+ " messages were left out, since new messages needed their room or an operator has discarded them");
+				this.operator.endNow(replay, true, (replay.missed == 0) ? null
+						: replay.missed + " messages were left out, since an operator has discarded them");
 			}
 		}
 	}
@@ -247,11 +247,16 @@ public final class ReplayOperator {
 					queue.putBackAllExcept(inHandlers);
 				}
 			}
-			return inHandlers.isEmpty();
+			return inHandlers.isEmpty() && !ReplayOperator.this.operator.routes().finishesRedrives(this.route);
 		}
 
 		private void store() throws IOException {
 			QueueTable queues = ReplayOperator.this.queues;
+			InboxLog<InboxQueue> log = ReplayOperator.this.log;
+			if (!this.plan.judge()) {
+				throw new IllegalStateException("Nothing was replayed, since the range is no longer complete. Ask for "
+						+ "a new token, or choose a later 'from'");
+			}
 			// The time is the replay's number, so it has to differ from that of the last.
 			long number = queues.orders()
 				.all()
@@ -261,12 +266,17 @@ public final class ReplayOperator {
 			InboxQueue queue = queues.create(this.plan.target.key().replaying(number));
 			BacklogOrder order = null;
 			try {
-				for (Segment<InboxQueue> segment : ReplayOperator.this.log.segments().values()) {
-					ReplayOperator.this.log.adopt(segment, queue, this.plan.chosenIn(segment, queues));
+				for (Segment<InboxQueue> segment : log.segments().values()) {
+					this.plan.adopt(segment, log, queue);
+				}
+				if (queue.backlog() > 0 && log.unfinishedBytes((any) -> true) > log.space().limitForReplayed()) {
+					throw new IllegalStateException("Nothing was replayed, since the inbox would lack room for new "
+							+ "messages. Let its backlogs shrink, or replay a shorter range");
 				}
 				order = new BacklogOrder(Action.REPLAY, this.plan.selection(), null, queue.backlog(),
 						Instant.ofEpochMilli(number));
 				queues.orders().add(order);
+				queues.kept().rounds.add(number, this.plan.selection(), this.plan.target.ids());
 				ReplayOperator.this.host.checkpoint();
 				order.accept();
 				ReplayOperator.this.begun.merge(this.route, 1L, Long::sum);
@@ -276,6 +286,7 @@ public final class ReplayOperator {
 			finally {
 				if (this.result.state() != Future.State.SUCCESS) {
 					abandon(queue);
+					queues.kept().rounds.remove(number);
 					if (order != null) {
 						queues.orders().remove(order);
 					}

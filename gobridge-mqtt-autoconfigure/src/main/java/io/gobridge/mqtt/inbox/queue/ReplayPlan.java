@@ -5,17 +5,19 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
+import io.gobridge.mqtt.inbox.log.InboxLog;
 import io.gobridge.mqtt.inbox.log.InboxRecord;
 import io.gobridge.mqtt.inbox.log.Segment;
 import io.gobridge.mqtt.inbox.log.SequenceBits;
-import io.gobridge.mqtt.inbox.queue.KeptMessages.Fate;
 import io.gobridge.mqtt.inbox.queue.KeptMessages.Note;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.store.FrameFile;
@@ -23,7 +25,8 @@ import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the kept messages of one replay, in one pass of the {@link BacklogScanner}.
+ * Chooses the kept messages of one replay, in one pass of the {@link BacklogScanner}. The
+ * route gets each message that it has handled, and those that are older than the route.
  * <p>
  * A broker may send a publish once for each of several overlapping filters. Such copies
  * have the same topic and payload, and no subscription identifier in common. If one of
@@ -45,6 +48,8 @@ public final class ReplayPlan {
 
 	private final BacklogSelection selection;
 
+	private final QueueTable queues;
+
 	private final KeptMessages kept;
 
 	private final Retention retention;
@@ -61,6 +66,18 @@ public final class ReplayPlan {
 	/** The segments that the pass has read from their first record. */
 	private final Set<Segment<InboxQueue>> read = new HashSet<>();
 
+	/** The size of the chosen records in each segment, or a little more. */
+	private final Map<Segment<InboxQueue>, Long> bytes = new HashMap<>();
+
+	private volatile @Nullable RedriveMatch match;
+
+	/** Whether the route has handled a kept message that it cannot get again. */
+	private boolean missed;
+
+	private volatile boolean mustBeComplete;
+
+	private volatile boolean complete;
+
 	private long visited;
 
 	private long messages;
@@ -68,18 +85,52 @@ public final class ReplayPlan {
 	ReplayPlan(BacklogSelection selection, Target target, QueueTable queues, Retention retention) {
 		this.selection = selection;
 		this.target = target;
+		this.queues = queues;
 		this.kept = queues.kept();
 		this.retention = retention;
 		this.cutoff = retention.cutoff();
 		// The pass ends with the log: the route may have handled more since the count.
 		this.cursor = new BacklogCursor(new BacklogSelection(selection.route(), null, selection.olderThan(),
-				Long.MAX_VALUE, 0, selection.from()), 0);
+				Long.MAX_VALUE, 0, selection.from(), false), 0);
 		this.cursor.includeKept(queues);
 	}
 
 	/** A number that changes while the pass advances. Any thread may read it. */
 	public long position() {
-		return this.cursor.position();
+		RedriveMatch match = this.match;
+		return this.cursor.position() + ((match != null) ? match.position() : 0);
+	}
+
+	/** The search for the range's redriven messages, which precedes the pass. */
+	RedriveMatch match() {
+		RedriveMatch match = this.match;
+		if (match == null) {
+			match = new RedriveMatch(this.queues, this.selection);
+			this.match = match;
+		}
+		return match;
+	}
+
+	/** Has the replay refused unless it is complete. Call it before the start. */
+	public void requireComplete() {
+		this.mustBeComplete = true;
+	}
+
+	/**
+	 * Whether every message that the route has handled in the range comes, as of the
+	 * count or start.
+	 */
+	public boolean isComplete() {
+		return this.complete;
+	}
+
+	/** Judges the range after the pass, and returns whether the replay may start. */
+	boolean judge() {
+		this.complete = !this.missed && !this.kept.gaps.touch(this.target.ids, this.selection)
+				&& this.kept.redriven.stream()
+					.noneMatch((late) -> this.target.ids.contains(late.route())
+							&& this.selection.overlaps(late.receivedAt(), late.receivedAt()));
+		return this.complete || !this.mustBeComplete;
 	}
 
 	public BacklogSelection selection() {
@@ -91,48 +142,59 @@ public final class ReplayPlan {
 			this.read.add(this.cursor.segment());
 		}
 		this.visited = record.sequence();
-		List<Note> notes = this.kept.notesOf(record);
 		MqttDelivery message = MessageCodec.decode(this.cursor.value(record), "", record.receivedAt(), false);
 		TopicFilter filter = this.selection.topicFilter();
-		if (!this.target.topics.test(message.topic()) || (filter != null && !filter.matches(message.topic()))) {
+		if (filter != null && !filter.matches(message.topic())) {
 			return;
 		}
+		List<Note> notes = this.kept.notesOf(record);
 		boolean own = false;
-		boolean wanted = isInTime(message) && !notes.contains(Note.ERASED);
-		boolean routed = KeptMessages.isHandled(notes);
 		for (Note note : notes) {
-			if (this.target.ids.contains(note.route())) {
-				own = true;
-				wanted &= note.fate() == Fate.FINISHED;
-			}
+			own |= this.target.ids.contains(note.route());
 		}
+		boolean routed = KeptMessages.isHandled(notes);
+		boolean waits = false;
 		for (InboxQueue queue : record.unfinishedOwners()) {
 			routed |= queue.key.kind() == QueueKey.Kind.ROUTE;
-			if (this.target.ids.contains(queue.key.route())) {
-				own = true;
-				wanted = false;
-			}
+			waits |= this.target.ids.contains(queue.key.route());
 		}
-		if (message.retained() && !this.target.retainsAsPublished.test(message.topic())) {
-			choose(record.sequence(), null, own, wanted && own && !this.adoptedTopics.contains(hash(message.topic())));
-			return;
-		}
+		own |= waits;
+		boolean inRange = this.selection.overlaps(record.receivedAt(), record.receivedAt());
+		// A message may have written its row before a crash, and expire in the backlog.
+		this.missed |= inRange && waits && message.messageExpiry() != null
+				&& record.receivedAt() <= this.kept.rounds.begunUntil(this.target.ids);
 		// Of the publishes since the count, the route's own copy may still be on its way.
-		boolean adoptable = routed && record.sequence() < this.selection.endSequence();
-		if (choose(record.sequence(), copiesOf(message), own, wanted && (own || adoptable)) && !own) {
+		boolean due = inRange && (own ? !waits && KeptMessages.isHandledBy(this.target.ids, notes)
+				: routed && record.sequence() < this.selection.endSequence());
+		boolean wanted = due && record.receivedAt() >= this.cutoff && !notes.contains(Note.ERASED)
+				&& (!hasExpired(message) || (own && this.kept.notesExpiry(record.sequence())));
+		if (this.target.topics.test(message.topic()) && choose(record.sequence(), message, own, wanted)) {
+			this.bytes.merge(this.cursor.segment(), (long) record.size(), Long::sum);
+		}
+		else {
+			this.missed |= own && due;
+		}
+	}
+
+	private boolean choose(long sequence, MqttDelivery message, boolean own, boolean wanted) {
+		if (message.retained() && !this.target.retainsAsPublished.test(message.topic())) {
+			return chooseCopy(sequence, null, own,
+					wanted && own && !this.adoptedTopics.contains(hash(message.topic())));
+		}
+		boolean chosen = chooseCopy(sequence, copiesOf(message), own, wanted);
+		if (chosen && !own) {
 			this.adoptedTopics.put(hash(message.topic()));
 		}
+		return chosen;
 	}
 
 	private static long hash(String topic) {
 		return ((long) FrameFile.checksum(topic.getBytes(StandardCharsets.UTF_8)) << Integer.SIZE) + topic.hashCode();
 	}
 
-	private boolean isInTime(MqttDelivery message) {
-		long receivedAt = message.receivedAt().toEpochMilli();
+	private boolean hasExpired(MqttDelivery message) {
 		Duration expiry = message.messageExpiry();
-		return receivedAt >= this.cutoff && this.selection.overlaps(receivedAt, receivedAt)
-				&& (expiry == null || receivedAt > this.retention.cutoff(expiry));
+		return expiry != null && message.receivedAt().toEpochMilli() <= this.retention.cutoff(expiry);
 	}
 
 	/**
@@ -156,7 +218,7 @@ public final class ReplayPlan {
 		return copies;
 	}
 
-	private boolean choose(long sequence, @Nullable Copies copies, boolean own, boolean wanted) {
+	private boolean chooseCopy(long sequence, @Nullable Copies copies, boolean own, boolean wanted) {
 		if (own && copies != null && copies.adopted > 0) {
 			this.chosen.set(copies.adopted, false);
 			this.messages--;
@@ -175,24 +237,31 @@ public final class ReplayPlan {
 	}
 
 	BacklogCount count() {
+		judge();
 		return new BacklogCount(this.messages,
-				this.selection.endingAt(this.cursor.selection().endSequence(), this.selection.endQueue()), 0);
+				this.selection.endingAt(this.cursor.selection().endSequence(), this.selection.endQueue()), 0,
+				this.complete);
 	}
 
-	/** The chosen records that a segment still has, after the pass. */
-	LongStream chosenIn(Segment<InboxQueue> segment, QueueTable queues) throws IOException {
+	/** Gives the chosen records that a segment still has to the replay's queue. */
+	void adopt(Segment<InboxQueue> segment, InboxLog<InboxQueue> log, InboxQueue queue) throws IOException {
 		long first = Math.max(segment.first, this.kept.from());
 		if (this.read.contains(segment) || this.chosen.between(first, segment.last()).findAny().isEmpty()) {
-			return this.chosen.between(first, segment.last());
+			log.adopt(segment, queue,
+					this.chosen.between(first, segment.last()).filter((sequence) -> !this.kept.awaitsErasure(sequence)),
+					this.bytes.getOrDefault(segment, 0L));
+			return;
 		}
 		// The segment is the result of a rewrite, which may have removed chosen records.
 		LongStream.Builder left = LongStream.builder();
-		segment.scan(queues, (record) -> {
+		long[] size = { 0 };
+		segment.scan(this.queues, (record) -> {
 			if (this.chosen.contains(record.sequence()) && this.kept.isKept(record)) {
 				left.add(record.sequence());
+				size[0] += record.size();
 			}
 		});
-		return left.build();
+		log.adopt(segment, queue, left.build(), size[0]);
 	}
 
 	/**

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.function.Function;
 
 import io.gobridge.mqtt.inbox.log.InboxLog;
+import io.gobridge.mqtt.inbox.log.InboxSpace;
 import io.gobridge.mqtt.inbox.log.OwnerTable;
 import io.gobridge.mqtt.inbox.log.Segment;
 import io.gobridge.mqtt.inbox.log.SegmentRewriter;
@@ -19,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Ends the keeping of {@linkplain KeptMessages messages}, oldest first, when they expire
- * or their room is needed. The kept messages are thus always one range of the log. Only
- * for the thread of the inbox, except for {@link #oldest()}.
+ * or their room is needed. The kept messages are thus always one range of the log. The
+ * records of a replay are backlog, and stay beyond that range. Only for the thread of the
+ * inbox, except for {@link #oldest()}.
  */
 public final class Retention {
 
@@ -34,6 +36,12 @@ public final class Retention {
 
 	/** The number of notes in memory beyond which a rewrite stores some in the frames. */
 	private static final int MAX_NOTES = 1024;
+
+	/**
+	 * The same number while the segment has a backlog, whose expiry may add a note for
+	 * each record.
+	 */
+	private static final int MAX_NOTES_IN_BACKLOG = 32 * MAX_NOTES;
 
 	private final InboxLog<InboxQueue> log;
 
@@ -50,15 +58,24 @@ public final class Retention {
 
 	private long limit = Long.MAX_VALUE;
 
+	/** The latest arrival of a message that was dropped for room in this run. */
+	private long evicted = Long.MIN_VALUE;
+
+	/** The size that the whole retention would have needed at that time. */
+	private long wantedSize;
+
+	private @Nullable RedriveMatch match;
+
 	private volatile @Nullable Instant oldest;
 
 	/**
 	 * Begins to keep new messages, if there is a period.
 	 * @param ago tells the arrival time of a message of an age
+	 * @param crashed whether the last run has ended without a stop
 	 * @param rewritten runs when segments were replaced or removed
 	 */
 	public Retention(InboxLog<InboxQueue> log, QueueTable queues, @Nullable Duration period,
-			Function<Duration, Instant> ago, Runnable rewritten) {
+			Function<Duration, Instant> ago, boolean crashed, Runnable rewritten) {
 		this.log = log;
 		this.queues = queues;
 		this.kept = queues.kept();
@@ -66,8 +83,13 @@ public final class Retention {
 				: 0;
 		this.ago = ago;
 		this.rewritten = rewritten;
+		if (this.period == 0 || (log.segments().isEmpty() && log.nextSequence() > 1)) {
+			// An inbox without segments stays closed while it is switched off.
+			this.kept.interrupt();
+		}
 		if (this.period > 0) {
 			this.kept.begin(log.nextSequence());
+			this.kept.resume(log.nextSequence(), cutoff(Duration.ZERO) - 1, crashed);
 		}
 	}
 
@@ -93,16 +115,24 @@ public final class Retention {
 		return this.ago.apply(age).toEpochMilli();
 	}
 
+	/**
+	 * The maximum size that the inbox would need for its retention, or 0 if no message of
+	 * that time was dropped for room.
+	 */
+	public long lackingSize() {
+		return (this.evicted >= cutoff()) ? this.wantedSize : 0;
+	}
+
 	/** Works out the room for kept messages, after the volume was measured. */
 	public void measure() {
 		// Also without a retention, since other inboxes on the volume need the sizes.
-		long needed = isActive() ? this.log.unfinishedBytes((queue) -> !queue.key.isReplay()) : this.log.bytes();
+		long needed = isActive() ? this.log.unfinishedBytes((queue) -> true) : this.log.bytes();
 		this.limit = this.log.space().limitForKept(this.log.bytes(), needed);
 	}
 
 	/**
 	 * Drops the messages that have expired, and stores notes that have piled up. Rewrites
-	 * at most one segment, and returns whether it did.
+	 * at most one segment, and returns whether more can be done without waiting.
 	 */
 	public boolean advance() throws IOException {
 		long cutoff = cutoff();
@@ -111,35 +141,65 @@ public final class Retention {
 		Segment<InboxQueue> first = dropExpired(cutoff);
 		this.oldest = (first != null && this.period > 0) ? Instant.ofEpochMilli(Math.max(first.earliest(), cutoff))
 				: null;
-		if (first == null && this.period == 0) {
+		// Only a checkpoint with kept messages stores the records of a replay.
+		if (first == null && this.period == 0 && this.queues.orders().running(BacklogOrder.Action.REPLAY).isEmpty()) {
 			dropBefore(OwnerTable.KEEPS_NONE);
 		}
 		long overdue = cutoff - Math.max(SHORTEST_GRACE, this.period / GRACE);
-		if (first != null && Math.max(first.earliest(), this.kept.expiredBefore) < overdue && !isReplayed(first)) {
+		if (first != null && Math.max(first.earliest(), this.kept.expiredBefore) < overdue) {
 			this.kept.expiredBefore = cutoff;
 			rewrite(first);
 			return true;
 		}
-		Long noted = this.kept.firstNoteBeyond(MAX_NOTES);
-		if (noted != null) {
-			Map.Entry<Long, Segment<InboxQueue>> holder = this.log.segments().floorEntry(noted);
-			if (holder != null && holder.getValue().last() >= noted) {
-				rewrite(holder.getValue());
-			}
-			// The note's record may be gone, as after damage.
-			this.kept.copied(noted, noted);
+		if (this.kept.rounds.isAnyBefore(cutoff) && this.kept.rounds.removeBefore(Math.min(cutoff, oldestBacklog()))) {
+			this.log.markDirty();
 		}
-		return noted != null;
+		return matchRedriven() | storeNotes();
 	}
 
-	/**
-	 * Drops whole segments, up to one that a replay still needs. Returns the first
-	 * segment that stays.
-	 */
+	private long oldestBacklog() {
+		return this.queues.backlogs()
+			.stream()
+			.mapToLong((backlog) -> backlog.oldest().toEpochMilli())
+			.reduce(Long.MAX_VALUE, Math::min);
+	}
+
+	/** Takes a step of the search for redriven messages, once they have piled up. */
+	private boolean matchRedriven() throws IOException {
+		if (this.match == null && this.kept.redriven.size() > MAX_NOTES) {
+			this.match = new RedriveMatch(this.queues, BacklogSelection.of("", null, null));
+		}
+		BacklogCursor.Step step = (this.match != null) ? this.match.advance(this.log, this.queues) : null;
+		if (step == BacklogCursor.Step.ENDED) {
+			this.match = null;
+			this.log.markDirty();
+		}
+		return step != null && step != BacklogCursor.Step.AWAITS_REPAIR;
+	}
+
+	private boolean storeNotes() throws IOException {
+		Long noted = this.kept.firstNoteBeyond(MAX_NOTES);
+		if (noted == null) {
+			return false;
+		}
+		Map.Entry<Long, Segment<InboxQueue>> holder = this.log.segments().floorEntry(noted);
+		if (holder != null && holder.getValue().last() >= noted) {
+			if (holder.getValue().hasUnfinished((queue) -> true)
+					&& this.kept.firstNoteBeyond(MAX_NOTES_IN_BACKLOG) == null) {
+				return false;
+			}
+			rewrite(holder.getValue());
+		}
+		// The note's record may be gone, as after damage.
+		this.kept.copied(noted, noted);
+		return true;
+	}
+
+	/** Drops whole segments, and returns the first segment that stays. */
 	private @Nullable Segment<InboxQueue> dropExpired(long cutoff) {
 		for (Segment<InboxQueue> segment : segments()) {
 			if (this.log.keeps(segment)) {
-				if (segment.latest() >= cutoff || isReplayed(segment)) {
+				if (segment.latest() >= cutoff) {
 					return segment;
 				}
 				dropBefore(segment.last() + 1);
@@ -150,32 +210,32 @@ public final class Retention {
 
 	/** Drops as many kept messages as are in the way of new messages of a size. */
 	public boolean makeRoom(long incoming) throws IOException {
-		evict(this.log.bytes() + incoming - this.limit, false);
-		evict(this.log.bytes() + incoming - this.log.space().limitForReplayed(), true);
+		evict(this.log.bytes() + incoming - this.limit);
 		return false;
 	}
 
-	private void evict(long excess, boolean evenReplayed) throws IOException {
+	private void evict(long excess) throws IOException {
 		if (excess <= 0) {
 			return;
 		}
 		List<Segment<InboxQueue>> chosen = new ArrayList<>();
 		long freed = 0;
 		for (Segment<InboxQueue> segment : segments()) {
-			boolean replayed = isReplayed(segment);
-			if (freed >= excess || this.log.isActive(segment)
-					|| (replayed && !evenReplayed && this.log.keeps(segment))) {
+			if (freed >= excess || this.log.isActive(segment)) {
 				break;
 			}
-			long needed = segment.unfinishedBytes((queue) -> !queue.key.isReplay());
+			long needed = segment.unfinishedBytes((queue) -> true);
 			// A segment that is mostly backlog frees nothing, and so is no reason to drop
 			// its few finished records, or the backlog once that is handled.
-			if (this.log.keeps(segment) && (replayed || segment.isReclaimable(needed))) {
+			if (this.log.keeps(segment) && segment.isReclaimable(needed)) {
 				chosen.add(segment);
 				freed += Math.max(0, segment.length() - needed);
 			}
 		}
 		if (!chosen.isEmpty()) {
+			long reach = Math.max(1, cutoff(Duration.ZERO) - chosen.getFirst().earliest());
+			this.wantedSize = InboxSpace.sizeForKept((double) this.log.bytes() * this.period / reach);
+			this.evicted = Math.max(this.evicted, chosen.getLast().latest());
 			dropBefore(chosen.getLast().last() + 1);
 			free(chosen);
 		}
@@ -198,13 +258,6 @@ public final class Retention {
 		this.log.checkpoint(false);
 		this.log.space().measure(this.log.bytes());
 		for (Segment<InboxQueue> segment : needed) {
-			// A rewrite has to keep what a reader has read ahead.
-			for (InboxQueue queue : this.queues.all()) {
-				InboxReader reader = queue.reader;
-				if (reader != null && queue.key.isReplay() && segment.lastSequenceOf(queue) >= 0) {
-					reader.putBack();
-				}
-			}
 			rewrite(segment);
 		}
 	}
@@ -215,11 +268,10 @@ public final class Retention {
 		return this.log.segments().tailMap((first != null) ? first : 0).values();
 	}
 
-	private static boolean isReplayed(Segment<InboxQueue> segment) {
-		return segment.hasUnfinished((queue) -> queue.key.isReplay());
-	}
-
 	private void dropBefore(long sequence) {
+		segments().stream()
+			.takeWhile((segment) -> segment.first < sequence)
+			.forEach((segment) -> this.kept.gaps.addUntil(segment.latest()));
 		this.kept.dropBefore(sequence);
 		this.log.markDirty();
 	}

@@ -172,6 +172,7 @@ public final class RedriveSource implements Settlement, Recovery {
 
 	private CompletableFuture<Void> offer() {
 		this.open.add(this);
+		this.dispatch.redeliveries.incrementAndGet();
 		this.handled.whenComplete((none, failure) -> close());
 		if (!this.routed.lane().offer(this.routed)) {
 			this.routed.discarded();
@@ -185,6 +186,7 @@ public final class RedriveSource implements Settlement, Recovery {
 	 * acknowledge manually and then hang.
 	 */
 	private void close() {
+		this.dispatch.redeliveries.decrementAndGet();
 		AbandonableCall call = this.routed.call();
 		if (call == null || call.isAbandoned()) {
 			this.open.remove(this);
@@ -292,7 +294,9 @@ public final class RedriveSource implements Settlement, Recovery {
 
 	@Override
 	public void settledByRoute() {
-		this.handled.complete(null);
+		this.dispatch.replays()
+			.redriven(this.routed.delivery())
+			.whenComplete((none, failure) -> Futures.complete(this.handled, null, failure));
 	}
 
 	@Override

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -66,6 +67,11 @@ public final class RouteDispatch {
 
 	/** Keeps a live message from passing those that move to the successor. */
 	private final Mutex handOver = new Mutex();
+
+	/** How many dead letters and stored retries the route has yet to finish. */
+	final AtomicInteger redeliveries = new AtomicInteger();
+
+	private volatile ReplayRecorder replays = ReplayRecorder.NONE;
 
 	private volatile @Nullable RouteDispatch successor;
 
@@ -135,6 +141,20 @@ public final class RouteDispatch {
 	public void recordCalls(CallRecorder recorder) {
 		this.runner.recordCalls(recorder);
 		this.route.allLanes().forEach((lane) -> lane.flushProgressWith(recorder::flush));
+	}
+
+	/** Set before the route gets its first message, if the inbox has a retention. */
+	public void recordForReplays(ReplayRecorder recorder) {
+		this.replays = recorder;
+	}
+
+	public ReplayRecorder replays() {
+		return this.replays;
+	}
+
+	/** Whether a dead letter or stored retry waits in a lane, runs, or is being noted. */
+	public boolean hasRedeliveries() {
+		return this.redeliveries.get() > 0;
 	}
 
 	/** Has each batch check whether it can still grow. */
@@ -273,6 +293,9 @@ public final class RouteDispatch {
 		if (settlement == null && this.life.isStopping()) {
 			// The session still receives, but only for its inbox.
 			return false;
+		}
+		if (settlement == null) {
+			this.replays.bypasses(delivery);
 		}
 		Lane lane = this.route.lane(delivery.topic());
 		RoutedDelivery routed = new RoutedDelivery(this.runner, this.failures, this.turn, delivery, settlement,

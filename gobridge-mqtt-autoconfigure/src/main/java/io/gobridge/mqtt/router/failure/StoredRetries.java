@@ -24,6 +24,7 @@ import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.RedriveException;
 import io.gobridge.mqtt.deadletter.RetryStore;
 import io.gobridge.mqtt.deadletter.StoredRetry;
+import io.gobridge.mqtt.deadletter.UnnotedRedriveException;
 import io.gobridge.mqtt.route.MqttFailureDecision;
 import io.gobridge.mqtt.router.dispatch.FailureVerdict;
 import io.gobridge.mqtt.router.dispatch.OpenRedeliveries;
@@ -361,8 +362,8 @@ public final class StoredRetries {
 	}
 
 	private void ended(StoredRetry message, RouteDispatch route, @Nullable Throwable thrown) {
-		if (thrown == null) {
-			remove(message);
+		if (thrown == null || Futures.unwrap(thrown) instanceof UnnotedRedriveException) {
+			handled(message, thrown == null);
 			return;
 		}
 		Throwable failure = Futures.unwrap(thrown);
@@ -394,6 +395,19 @@ public final class StoredRetries {
 					MqttFailureDecision.DEAD_LETTER);
 			case POSTPONED -> failed(message, route, HandlingFailure.leftByHandler(), MqttFailureDecision.RETRY_LATER);
 			case NO_ROUTE, STOPPED -> release(message, Duration.ZERO);
+		}
+	}
+
+	/**
+	 * A running inbox stores a failed note later, and that is better than handling the
+	 * message again and again. A closed inbox does not.
+	 */
+	private void handled(StoredRetry message, boolean noted) {
+		if (noted || !this.stopped) {
+			remove(message);
+		}
+		else {
+			release(message, Duration.ZERO);
 		}
 	}
 
@@ -429,7 +443,10 @@ public final class StoredRetries {
 			}
 			case DUPLICATE -> {
 				route.registration().countDuplicate();
-				remove(message);
+				// An earlier attempt may have written the row.
+				dispatch.replays()
+					.redriven(failed.delivery())
+					.whenComplete((none, unnoted) -> handled(message, unnoted == null));
 			}
 			case DEAD_LETTER -> giveUp(message, failed, dispatch, failure);
 			case DEFAULT, RETRY, REDELIVER, RETRY_LATER -> {

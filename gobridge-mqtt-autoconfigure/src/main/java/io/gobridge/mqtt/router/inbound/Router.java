@@ -415,6 +415,10 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		}
 		AcknowledgmentTracker tracker = new AcknowledgmentTracker(this.context, epoch, this.exchanges,
 				this.dispatcher::isQuiesced);
+		InboxRouting inbox = this.routes.inbox();
+		if (inbox != null) {
+			inbox.connected(epoch.connAck().sessionPresent());
+		}
 		this.dispatcher.connected(tracker);
 		this.watch.begin();
 		if (this.retries != null && !isStopping()) {

@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.router.inbox;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
@@ -11,6 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -27,6 +29,7 @@ import io.gobridge.mqtt.inbox.queue.DiscardTokens;
 import io.gobridge.mqtt.inbox.queue.OperatedRoutes;
 import io.gobridge.mqtt.inbox.queue.QueueBacklog;
 import io.gobridge.mqtt.inbox.queue.QueueKey;
+import io.gobridge.mqtt.inbox.queue.ReplayNotes;
 import io.gobridge.mqtt.inbox.queue.ReplayOperator;
 import io.gobridge.mqtt.inbox.queue.ReplayPlan;
 import io.gobridge.mqtt.route.RouteRegistration;
@@ -48,6 +51,8 @@ public final class BacklogControl {
 
 	private static final Logger logger = LoggerFactory.getLogger(BacklogControl.class);
 
+	private static final Duration FAILOVER_MARGIN = Duration.ofSeconds(10);
+
 	private final RouterContext context;
 
 	private final Inbox inbox;
@@ -61,6 +66,8 @@ public final class BacklogControl {
 	private final LongAdder discarded;
 
 	private final DiscardTokens tokens = new DiscardTokens();
+
+	private final AtomicReference<@Nullable Instant> notedFailover = new AtomicReference<>();
 
 	BacklogControl(RouterContext context, Inbox inbox, Collection<RouteFeed> feeds, Runnable sortAgain,
 			LongAdder discarded) {
@@ -176,6 +183,7 @@ public final class BacklogControl {
 			.filter((any) -> !any.isLeaving())
 			.findFirst()
 			.orElseThrow(() -> new IllegalStateException("The route does not exist, so it cannot get a replay"));
+		noteFailovers();
 		RouteRegistration route = feed.dispatch.route().registration();
 		Set<String> ids = new HashSet<>(route.formerly());
 		ids.add(route.id());
@@ -184,6 +192,16 @@ public final class BacklogControl {
 			.filter((any) -> any.definition().retainAsPublished());
 		return this.inbox.replays()
 			.plan(selection, new ReplayPlan.Target(feed.key, ids, topicsOf(Stream.of(route)), topicsOf(keepingFlag)));
+	}
+
+	/** Tells replays of the messages that the inbox's database has lost. */
+	void noteFailovers() {
+		ReplayNotes notes = this.inbox.replayNotes();
+		Instant last = (notes != null) ? this.context.statistics().lastFailoverLoss() : null;
+		if (notes != null && last != null && !last.equals(this.notedFailover.getAndSet(last))) {
+			// The time is that of a renewal of the lease, which messages have followed.
+			notes.lostUntil(last.plus(FAILOVER_MARGIN));
+		}
 	}
 
 	private static Predicate<String> topicsOf(Stream<RouteRegistration> routes) {
@@ -313,6 +331,12 @@ public final class BacklogControl {
 			Set<Long> kept = new HashSet<>();
 			feedsOf(route).forEach((feed) -> kept.addAll(feed.withdraw(chosen, outcome).kept()));
 			return kept;
+		}
+
+		@Override
+		public boolean finishesRedrives(String route) {
+			return feedsOf(route).stream()
+				.anyMatch((feed) -> feed.dispatch.route().isPaused() && feed.dispatch.hasRedeliveries());
 		}
 
 		@Override

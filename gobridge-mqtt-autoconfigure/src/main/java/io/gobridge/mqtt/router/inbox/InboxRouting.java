@@ -35,6 +35,7 @@ import io.gobridge.mqtt.inbox.queue.FailoverBuffer;
 import io.gobridge.mqtt.inbox.queue.QueueBacklog;
 import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.inbox.queue.RecordSorter;
+import io.gobridge.mqtt.inbox.queue.ReplayNotes;
 import io.gobridge.mqtt.inbox.queue.RouteHistory;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.plan.AwaitedRoutes;
@@ -220,6 +221,15 @@ public final class InboxRouting {
 			List<QueueBacklog> backlogs = this.inbox.backlogs();
 			this.backlogCheck.update(backlogs, this.graceOver, this.inbox::awaitsRoute);
 			RoutePeers.prune(this.inbox.history(), backlogs);
+			this.control.noteFailovers();
+		}
+	}
+
+	/** Called for each connection, before its first message. */
+	public void connected(boolean sessionPresent) {
+		ReplayNotes notes = this.inbox.replayNotes();
+		if (notes != null && !sessionPresent && this.context.settings().durable()) {
+			notes.sessionIsNew();
 		}
 	}
 
@@ -778,9 +788,11 @@ public final class InboxRouting {
 	 * waits for the stop to end.
 	 */
 	public boolean isSettled() {
+		ReplayNotes notes = this.inbox.replayNotes();
 		return claimed().stream()
 			.allMatch((participant) -> participant instanceof RoutedDelivery delivery && delivery.lane().isExiting())
-				&& this.deadLetterFeeds.stream().allMatch(DeadLetterFeed::isIdle);
+				&& this.deadLetterFeeds.stream().allMatch(DeadLetterFeed::isIdle)
+				&& (notes == null || notes.isIdle() || isStalled());
 	}
 
 	/** Stores the progress and closes the files. May be called again. */

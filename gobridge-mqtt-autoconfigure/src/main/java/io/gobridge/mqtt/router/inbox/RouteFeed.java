@@ -19,6 +19,7 @@ import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.inbox.queue.InboxEntry;
 import io.gobridge.mqtt.inbox.queue.InboxReader;
 import io.gobridge.mqtt.inbox.queue.QueueKey;
+import io.gobridge.mqtt.inbox.queue.ReplayNotes;
 import io.gobridge.mqtt.route.MqttBatch;
 import io.gobridge.mqtt.route.RouteState;
 import io.gobridge.mqtt.router.dispatch.BatchTiming;
@@ -96,6 +97,8 @@ final class RouteFeed {
 
 	private final HeldKeys held;
 
+	private final @Nullable RouteReplayRecorder replays;
+
 	/** How many recalled messages may be unfinished at a time, on top of the window. */
 	private final int recallShare;
 
@@ -147,6 +150,8 @@ final class RouteFeed {
 		this.key = key;
 		this.keys = List.of(this.key);
 		dispatch.recordCalls(ReplicaRecorder.of(inbox.journal(), dispatch.life()::isStopped));
+		ReplayNotes notes = inbox.replayNotes();
+		this.replays = (notes != null) ? RouteReplayRecorder.attach(dispatch, notes) : null;
 		MqttBatch batch = dispatch.route().definition().batch();
 		long wanted = Math.max(RECALLS, (batch != null) ? 2L * batch.size() : 0);
 		this.recallShare = (int) Math.min(this.window, wanted);
@@ -263,7 +268,13 @@ final class RouteFeed {
 		finally {
 			this.lock.unlock();
 		}
-		return !expires(receipt);
+		if (expires(receipt)) {
+			return false;
+		}
+		if (this.replays != null) {
+			this.replays.begins(receipt.delivery);
+		}
+		return true;
 	}
 
 	@Nullable ParkedMessages hold(InboxReceipt receipt, Object state) {
@@ -327,14 +338,9 @@ final class RouteFeed {
 		Duration expiry = receipt.delivery.messageExpiry();
 		// An expiry of zero counts as one second, since a broker rounds the remaining
 		// time down.
-		if (expiry == null || this.clock.since(receipt.delivery.receivedAt())
+		if (expiry == null || receipt.entry.key().isReplay() || this.clock.since(receipt.delivery.receivedAt())
 			.compareTo(expiry.isZero() ? Duration.ofSeconds(1) : expiry) < 0) {
 			return false;
-		}
-		if (receipt.entry.key().isReplay()) {
-			// The message is not lost, since it was handled before.
-			settle(receipt, true);
-			return true;
 		}
 		String id = this.key.route();
 		this.dispatch.route().registration().countExpired();
@@ -344,6 +350,10 @@ final class RouteFeed {
 				(first) -> logger.warn("Route '{}': a message on {} has expired in the inbox, and is not handled", id,
 						TopicNames.printable(receipt.delivery.topic())),
 				(rest) -> logger.warn("Route '{}': {} more messages have expired in the inbox", id, rest));
+		if (this.replays != null) {
+			this.replays.expired(receipt);
+		}
+		receipt.leaveOutOfReplays();
 		settle(receipt, true);
 		return true;
 	}

@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.router.support;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -45,6 +46,17 @@ public final class RouterStatistics {
 	/** Creates counters that pass on whatever means a loss. */
 	public RouterStatistics(Losses losses) {
 		this.losses = losses;
+	}
+
+	/** When the last message arrived that a failover of the database may have lost. */
+	public @Nullable Instant lastFailoverLoss() {
+		return this.losses.all()
+			.stream()
+			.filter((tally) -> tally.count() > 0
+					&& (tally.kind() == Loss.FAILOVER || tally.kind() == Loss.LEASE_WENT_BACK))
+			.map(Losses.Tally::last)
+			.max(Instant::compareTo)
+			.orElse(null);
 	}
 
 	/** Counts a loss that has no counter here, and that the caller logs. */

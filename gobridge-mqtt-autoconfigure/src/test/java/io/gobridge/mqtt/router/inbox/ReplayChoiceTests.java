@@ -123,12 +123,15 @@ class ReplayChoiceTests extends ReplayFixture {
 	}
 
 	@Test
-	void expiredMessageIsLeftOut() {
-		deploy(running("route", "a/#"));
+	void expiredMessageComesOnlyToTheRouteThatHasHandledIt() {
+		deploy(running("route", "a/#"), paused("late", "a/#"));
 		send("short", Duration.ofSeconds(5), "a/#");
 		send("long", Duration.ofMinutes(5), "a/#");
 		pass(Duration.ofSeconds(6));
-		assertThat(replayed("route")).containsExactly("route:long");
+		deploy(running("route", "a/#"), running("late", "a/#"), running("new", "a/#"));
+		assertThat(replayed("route")).containsExactly("route:short", "route:long");
+		assertThat(replayed("late")).containsExactly("late:long");
+		assertThat(replayed("new")).containsExactly("new:long");
 	}
 
 	@ParameterizedTest

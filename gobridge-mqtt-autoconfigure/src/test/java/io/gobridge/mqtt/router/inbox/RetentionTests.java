@@ -6,14 +6,20 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.inbox.queue.BacklogOrder;
+import io.gobridge.mqtt.session.ProblemKind;
 import io.gobridge.mqtt.store.PowerLossDisk;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -104,7 +110,7 @@ class RetentionTests extends ReplayFixture {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
-	void backlogGetsAllTheRoom(boolean duringReplay) {
+	void backlogGetsAllTheRoom(boolean afterReplay) {
 		this.retention = null;
 		deploy(running("route", "a/#"));
 		publishNumbers(0, 600);
@@ -115,13 +121,77 @@ class RetentionTests extends ReplayFixture {
 		deploy(running("route", "a/#"));
 		publishNumbers(0, 600);
 		pause("route");
-		BacklogOrder order = duringReplay ? replay(all("route")) : null;
-		assertThat(fill(600)).isGreaterThanOrEqualTo(capacity - 4);
-		resume("route");
-		if (order != null) {
-			assertThat(order.done()).isLessThan(100);
-			assertThat(order.outcome().message()).contains("new messages needed their room");
+		if (afterReplay) {
+			replay(all("route"));
+			resume("route");
+			pause("route");
 		}
+		assertThat(fill(600)).isGreaterThanOrEqualTo(capacity - 4);
+	}
+
+	@Test
+	void acceptedReplayLosesNothingToNewMessages() {
+		deploy(running("route", "a/#"));
+		publishNumbers(0, 600);
+		pause("route");
+		BacklogOrder order = replay(all("route"));
+		int further = fill(600);
+		this.handled.clear();
+		resume("route");
+		assertThat(this.handled).isEqualTo(numbers("route", 0, 600 + further, 1));
+		assertCompleted(order, 600);
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void replayOfOneTopicTakesOnlyItsOwnRoom(boolean erased) {
+		deploy(running("route", "a/#"), paused("slow", "b"));
+		for (int from = 0; from < 600; from += 40) {
+			publishNumbers(from, from + 40);
+			publish("a/rare", "rare" + from);
+		}
+		pause("route");
+		replay(selection("route", "a/rare").since(Instant.EPOCH));
+		int further = fill(600);
+		assertThat(further).isGreaterThan(700);
+		if (erased) {
+			discard("slow", "a/rare");
+			pass(Duration.ofSeconds(5));
+		}
+		this.handled.clear();
+		resume("route");
+		assertThat(this.handled).hasSize(further + (erased ? 0 : 15));
+	}
+
+	@Test
+	void replayThatLacksRoomIsRefused() {
+		deploy(running("route", "a/#"), paused("slow", "a/#"));
+		publishNumbers(0, 800);
+		CompletableFuture<BacklogOrder> started = control().replay(control().plan(all("route")));
+		settle();
+		assertThat(started.exceptionNow()).hasMessageContaining("lack room");
+		publishNumbers(800, 801);
+		assertThat(this.handled).isEqualTo(numbers("route", 0, 801, 1));
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void retentionThatIsCutShortIsReportedWithTheSizeThatItNeeds(CapturedOutput log) {
+		this.retention = Duration.ofMinutes(10);
+		deploy(running("route", "a/#"));
+		// About 20 KB a second are 12 MB in the retention, which may fill 70 %.
+		for (int from = 0; from < 1000; from += 20) {
+			publishNumbers(from, from + 20);
+			pass(Duration.ofSeconds(1));
+			if (from == 500) {
+				assertThat(this.degradations.has(ProblemKind.RETENTION_SHORT, "")).isFalse();
+			}
+		}
+		assertThat(this.degradations.current()).isEmpty();
+		assertThat(this.degradations.has(ProblemKind.RETENTION_SHORT, "")).isTrue();
+		assertThat(log.getAll()).containsPattern("inbox.max-size=1[6-9]MB");
+		pass(Duration.ofMinutes(10));
+		assertThat(this.degradations.has(ProblemKind.RETENTION_SHORT, "")).isFalse();
 	}
 
 	/** Publishes until the inbox reports a problem, and returns how many messages. */

@@ -1,0 +1,15 @@
+package io.gobridge.mqtt.deadletter;
+
+/**
+ * Internal. A route has handled a dead letter or stored retry, but the inbox has not
+ * stored that for its replays.
+ */
+public final class UnnotedRedriveException extends RuntimeException {
+
+	private static final long serialVersionUID = 1L;
+
+	public UnnotedRedriveException() {
+		super("It was handled, but the inbox could not note that for replays", null, false, false);
+	}
+
+}
