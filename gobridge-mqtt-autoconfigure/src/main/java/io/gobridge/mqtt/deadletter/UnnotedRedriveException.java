@@ -8,6 +8,7 @@ public final class UnnotedRedriveException extends RuntimeException {
 
 	private static final long serialVersionUID = 1L;
 
+	/** Creates it with the text that the result of the redrive shows. */
 	public UnnotedRedriveException() {
 		super("It was handled, but the inbox could not note that for replays", null, false, false);
 	}

@@ -44,7 +44,7 @@ public enum ProblemKind {
 			INBOX_FULL),
 
 	/** The inbox lacks the room to keep handled messages for its whole retention. */
-	RETENTION_SHORT(Reason.RETENTION_SHORT, null, Effect.NONE, Disclosure.NOTHING),
+	RETENTION_SHORT(Reason.RETENTION_SHORT, Runbook.INBOX_FULL, Effect.NONE, Disclosure.NOTHING),
 
 	/** The inbox cannot take QoS 0 messages. */
 	INBOX_DROPPING(Reason.INBOX_DROPPING, Runbook.INBOX_DROPPING, Effect.STATE,

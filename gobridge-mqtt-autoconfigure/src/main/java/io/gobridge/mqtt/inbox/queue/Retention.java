@@ -89,7 +89,9 @@ public final class Retention {
 		}
 		if (this.period > 0) {
 			this.kept.begin(log.nextSequence());
-			this.kept.resume(log.nextSequence(), cutoff(Duration.ZERO) - 1, crashed);
+			// The clock may have been set back.
+			long before = segments().stream().mapToLong(Segment::latest).reduce(cutoff(Duration.ZERO) - 1, Math::max);
+			this.kept.resume(log.nextSequence(), before, crashed);
 		}
 	}
 

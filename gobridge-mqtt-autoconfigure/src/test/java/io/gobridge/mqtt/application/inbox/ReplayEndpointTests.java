@@ -55,7 +55,7 @@ class ReplayEndpointTests {
 		assertThat(inbox().path("retention").asString()).isEqualTo("PT24H");
 		assertThat(inbox().path("oldestKept").isNull()).isTrue();
 		assertThat(reach()).isZero();
-		assertThat(post("replay", ALL).json().path("message").asString()).contains("No message is kept");
+		assertThat(post("replay", ALL).json().path("beforeOldestKept").asBoolean()).isTrue();
 		List<String> handled = handle("a", "b", "a");
 
 		HttpAnswer first = post("replay", ALL + ",'topicFilter':'meters/a'");
@@ -64,7 +64,8 @@ class ReplayEndpointTests {
 		assertThat(offer.path("count").asInt()).isEqualTo(2);
 		assertThat(offer.path("beforeOldestKept").asBoolean()).isTrue();
 		assertThat(offer.path("oldestKept")).isEqualTo(inbox().path("oldestKept"));
-		assertThat(offer.path("message").asString()).startsWith("Nothing was done. The range begins before");
+		assertThat(offer.path("message").asString()).startsWith("Nothing was done. This replays 2");
+		assertThat(offer.path("complete").asBoolean()).isTrue();
 		await().until(() -> reach() > 0);
 
 		Instant oldest = Instant.parse(offer.path("oldestKept").asString());
@@ -81,6 +82,8 @@ class ReplayEndpointTests {
 		assertThat(second.json().path("count").asInt()).isEqualTo(2);
 		await().until(() -> inbox().at("/operations/0/state").asString("").equals("COMPLETED"));
 		assertThat(inbox().at("/operations/0/action").asString()).isEqualTo("REPLAY");
+		assertThat(inbox().at("/operations/0/topicFilter").asString()).isEqualTo("meters/a");
+		assertThat(inbox().at("/operations/0/from").asString()).isEqualTo("2001-01-01T00:00:00Z");
 		assertThat(handled).containsExactly("0", "1", "2", "0", "2");
 		assertThat(log).contains("sent POST 'mqtt/default/routes/readings/replay' with topicFilter='meters/a', "
 				+ "confirm=(hidden), from='2001-01-01T00:00:00Z': status 202, count 2");
@@ -132,7 +135,30 @@ class ReplayEndpointTests {
 		assertThat(offer.path("message").asString()).contains("including 2 handled ones");
 		assertThat(confirmed("discard", "'topicFilter':'meters/a'").status()).isEqualTo(202);
 		await().until(() -> inbox().at("/operations/0/state").asString("").equals("COMPLETED"));
-		assertThat(post("replay", ALL).json().path("count").asInt()).isOne();
+		JsonNode rest = post("replay", ALL).json();
+		assertThat(rest.path("count").asInt()).isOne();
+		assertThat(rest.path("complete").asBoolean(true)).isFalse();
+		assertThat(rest.path("message").asString()).contains("may be incomplete");
+	}
+
+	@Test
+	void aDiscardMaySpareTheHandledMessages() {
+		start("inbox.retention=24h");
+		handle("a", "b", "a");
+		post("pause", "");
+		this.device.publish("meters/a", 1, "waiting");
+		String sparing = "'topicFilter':'meters/a','handled':false";
+		JsonNode offer = await().until(() -> post("discard", sparing).json(),
+				(answer) -> answer.path("count").asInt() == 1);
+		assertRefused(post("discard", "'topicFilter':'meters/a','confirm':" + offer.path("confirm")),
+				"Field 'confirm'");
+		assertRefused(post("discard", "'handled':true"), "needs a 'topicFilter'");
+		assertRefused(post("replay", ALL + ",'handled':false"), "valid only for the action discard");
+		assertThat(confirmed("discard", sparing).status()).isEqualTo(202);
+		await().until(() -> inbox().at("/operations/0/state").asString("").equals("COMPLETED"));
+		JsonNode replay = post("replay", ALL).json();
+		assertThat(replay.path("count").asInt()).isEqualTo(3);
+		assertThat(replay.path("complete").asBoolean()).isTrue();
 	}
 
 	@Test

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 import org.springframework.beans.factory.annotation.Value;
@@ -144,6 +145,32 @@ class ReplayStoryTests {
 		assertThat(this.sql.queryForObject("select received_at from reading where number = ?", OffsetDateTime.class,
 				RIGHT))
 			.isEqualTo(from);
+	}
+
+	/** A copy that arrives during the pause has its original before the range. */
+	@ParameterizedTest
+	@ValueSource(strings = { "resilient", "replicated" })
+	void aRowThatCommittedJustBeforeACrashComesBack(String preset) {
+		TestApplication application = application(preset, true).properties("bug=false");
+		this.sql.execute("create table reading (number int, watts float8, received_at timestamptz)");
+		ChildProcess first = fork(application).awaitAnswer("state", "ACTIVE");
+		send(0);
+		await().until(() -> rows("true") == 1);
+		first.ask("hang");
+		send(WRONG / 2);
+		first.awaitAnswer("hanging", "true");
+		operator(first).requestPause();
+		first.kill();
+		RouteOperator operator = operator(fork(application).awaitAnswer("state", "ACTIVE"));
+		send(0);
+		operator.awaitBacklog(2);
+		OffsetDateTime from = this.sql.queryForObject("select max(received_at) from reading", OffsetDateTime.class);
+		operator.replay(from.toInstant());
+		assertThat(this.sql.update("delete from reading where received_at >= ?", from)).isOne();
+		operator.resume();
+		operator.awaitIdle();
+		assertThat(this.sql.queryForList("select number from reading order by number", Integer.class))
+			.containsExactly(0, WRONG / 2);
 	}
 
 	private TestApplication application(String preset, boolean deduplicated) {

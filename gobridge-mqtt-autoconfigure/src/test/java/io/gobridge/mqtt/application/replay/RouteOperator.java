@@ -13,9 +13,17 @@ record RouteOperator(int port, String route) {
 
 	/** Pauses the route, and waits until no handler runs. */
 	void pause() {
-		post("pause", "\"persist\": true", 200);
+		requestPause();
 		await("the end of the handlers")
 			.until(() -> get("/routes/" + this.route + "/backlog?limit=1").path("running").asInt(-1) == 0);
+	}
+
+	void requestPause() {
+		post("pause", "\"persist\": true", 200);
+	}
+
+	void awaitBacklog(int messages) {
+		await().until(() -> get("/routes/" + this.route + "/backlog?limit=1").path("backlog").asInt() == messages);
 	}
 
 	void resume() {
@@ -27,10 +35,12 @@ record RouteOperator(int port, String route) {
 		return post("replay", field(from), 400).required("count").asInt();
 	}
 
-	/** Starts a replay, and returns how many messages it brings. */
+	/** Starts a complete replay, and returns how many messages it brings. */
 	int replay(Instant from) {
 		JsonNode token = post("replay", field(from), 400).required("confirm");
-		return post("replay", field(from) + ", \"confirm\": " + token, 202).required("count").asInt();
+		JsonNode answer = post("replay", field(from) + ", \"confirm\": " + token, 202);
+		assertThat(answer.required("complete").asBoolean()).as("complete").isTrue();
+		return answer.required("count").asInt();
 	}
 
 	/** Waits until no replay runs, and all routes have handled their backlogs. */

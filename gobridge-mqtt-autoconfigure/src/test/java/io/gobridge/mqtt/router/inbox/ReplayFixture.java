@@ -13,10 +13,13 @@ import java.util.stream.Stream;
 
 import io.gobridge.mqtt.deadletter.StoredDelivery;
 import io.gobridge.mqtt.harness.TestRouter;
+import io.gobridge.mqtt.inbox.ClosedInbox;
+import io.gobridge.mqtt.inbox.InboxSettings;
 import io.gobridge.mqtt.inbox.queue.BacklogCount;
 import io.gobridge.mqtt.inbox.queue.BacklogOrder;
 import io.gobridge.mqtt.inbox.queue.BacklogSelection;
 import io.gobridge.mqtt.message.UserProperties;
+import io.gobridge.mqtt.session.KeyPrefix;
 
 /** Base class for tests of an inbox that keeps handled messages. */
 abstract class ReplayFixture extends BacklogFixture {
@@ -53,6 +56,15 @@ abstract class ReplayFixture extends BacklogFixture {
 
 	long replayable(BacklogSelection selection) {
 		return answer(control().count(control().plan(selection))).messages();
+	}
+
+	boolean isComplete(String route, Instant from) {
+		return answer(control().count(control().plan(all(route).since(from)))).complete();
+	}
+
+	ClosedInbox closed(Path directory) {
+		return new ClosedInbox(KeyPrefix.ofConfigured("default"),
+				new InboxSettings("default", directory, maxSize(), 1 << 20));
 	}
 
 	/** Counts and confirms a replay, without running a handler. */

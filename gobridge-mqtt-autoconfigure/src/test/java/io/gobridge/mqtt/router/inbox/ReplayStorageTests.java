@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,9 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import io.gobridge.mqtt.harness.DeadLetterStores;
 import io.gobridge.mqtt.inbox.ClosedInbox;
 import io.gobridge.mqtt.inbox.Inbox;
-import io.gobridge.mqtt.inbox.InboxSettings;
 import io.gobridge.mqtt.inbox.queue.BacklogOrder;
-import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.store.PowerLossDisk;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -137,11 +136,6 @@ class ReplayStorageTests extends ReplayFixture {
 		assertCompleted(control().orders().get(0), 50);
 	}
 
-	private ClosedInbox closed(Path directory) {
-		return new ClosedInbox(KeyPrefix.ofConfigured("default"),
-				new InboxSettings("default", directory, maxSize(), 1 << 20));
-	}
-
 	/**
 	 * The fixture is from a crash during a replay of "route". Both routes had got "one",
 	 * "erased" and "two", and then "skipped", which "route" skipped. After a restart,
@@ -160,6 +154,27 @@ class ReplayStorageTests extends ReplayFixture {
 		assertThat(replayed("route")).containsExactly("route:one", "route:two", "route:three", "route:waiting");
 		assertThat(replayed("other")).containsExactly("other:one", "other:two", "other:skipped", "other:three",
 				"other:late", "other:waiting");
+		assertThat(isComplete("other", this.router.inbox().oldestKept())).isFalse();
+	}
+
+	/**
+	 * The route had handled "erased", and after the erasure "one" and "two". A replay of
+	 * those followed, and then the redrive of "redriven". The discard of "waiting" was
+	 * stored just before the crash, and spares handled messages.
+	 */
+	@Test
+	void historyOfFormatOneIsContinued() throws IOException {
+		this.inbox = this.directory.resolve("released");
+		FileSystemUtils.copyRecursively(FIXTURE.resolveSibling("inbox-history-1"), this.inbox);
+		Instant start = Instant.parse("2026-01-01T00:00:00Z");
+		Instant afterErasure = start.plusSeconds(3);
+		this.loop.advance(Duration.ofMinutes(1));
+		deploy(running("route", "a/#"));
+		assertThat(control().orders().get(1).selection().topicFilter()).hasToString("a/+");
+		assertThat(isComplete("route", start)).isFalse();
+		assertThat(isComplete("route", afterErasure)).isTrue();
+		assertThat(this.handled).isEmpty();
+		assertThat(replayed("route")).containsExactly("route:one", "route:redriven", "route:two");
 	}
 
 }
