@@ -15,6 +15,7 @@ import io.gobridge.mqtt.inbox.log.OwnerTable;
 import io.gobridge.mqtt.inbox.log.Recipient;
 import io.gobridge.mqtt.store.FieldReader;
 import io.gobridge.mqtt.store.FieldWriter;
+import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,8 @@ public final class KeptMessages {
 	final ReplayGaps gaps = new ReplayGaps();
 
 	final ReplayRounds rounds = new ReplayRounds();
+
+	final Adoptions adoptions = new Adoptions();
 
 	/** The redriven messages whose records have yet to be found. */
 	final List<Redriven> redriven = new ArrayList<>();
@@ -174,10 +177,12 @@ public final class KeptMessages {
 
 	/**
 	 * Erases a record. That is a gap for the routes that have handled it, or still will.
+	 * @param filter matches its topic
 	 * @param leaving the queues from which it is discarded
 	 */
-	void erase(InboxRecord<InboxQueue> record, Predicate<InboxQueue> leaving) {
+	void erase(InboxRecord<InboxQueue> record, TopicFilter filter, Predicate<InboxQueue> leaving) {
 		long time = record.receivedAt();
+		this.adoptions.routesOf(time, filter::intersects).forEach((route) -> this.gaps.add(route, time, time));
 		List<Note> notes = notesOf(record);
 		for (Note note : notes) {
 			if (note.fate == Fate.FINISHED && isHandledBy(Set.of(note.route), notes)) {
@@ -272,6 +277,7 @@ public final class KeptMessages {
 		checkpoint.writeInt(this.redriven.size());
 		this.redriven.forEach((message) -> message.write(checkpoint));
 		this.orders.writeSparing(checkpoint);
+		this.adoptions.write(checkpoint, this.gaps.common());
 	}
 
 	/** Without a history that it can read, the inbox has a gap until it is opened. */
@@ -284,6 +290,7 @@ public final class KeptMessages {
 				this.redriven.add(Redriven.read(checkpoint));
 			}
 			this.orders.readSparing(checkpoint);
+			this.adoptions.read(checkpoint);
 			this.orders.all()
 				.forEach((order) -> this.rounds.selectionOf(order.startedAt().toEpochMilli())
 					.filter((selection) -> order.action() == BacklogOrder.Action.REPLAY)

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -187,7 +188,7 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 	/** Erases a record, and returns 1 if it was counted as a handled message. */
 	private int erase(InboxRecord<InboxQueue> record, List<InboxQueue> owners) {
 		boolean handled = owners.stream().noneMatch(this::isOwn) && this.queues.kept().isHandled(record);
-		this.queues.kept().erase(record, this::isOwn);
+		this.queues.kept().erase(record, Objects.requireNonNull(this.order.selection().topicFilter()), this::isOwn);
 		return handled ? 1 : 0;
 	}
 

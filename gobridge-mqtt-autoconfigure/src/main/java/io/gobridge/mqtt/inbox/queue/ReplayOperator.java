@@ -277,6 +277,7 @@ public final class ReplayOperator {
 						Instant.ofEpochMilli(number));
 				queues.orders().add(order);
 				queues.kept().rounds.add(number, this.plan.selection(), this.plan.target.ids());
+				this.plan.noteAdoptions();
 				ReplayOperator.this.host.checkpoint();
 				order.accept();
 				ReplayOperator.this.begun.merge(this.route, 1L, Long::sum);

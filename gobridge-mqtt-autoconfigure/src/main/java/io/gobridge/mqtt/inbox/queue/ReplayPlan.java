@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -82,6 +83,11 @@ public final class ReplayPlan {
 
 	private long messages;
 
+	/** How many of them were stored for other routes. */
+	private long adopted;
+
+	private final LongSummaryStatistics adoptedArrivals = new LongSummaryStatistics();
+
 	ReplayPlan(BacklogSelection selection, Target target, QueueTable queues, Retention retention) {
 		this.selection = selection;
 		this.target = target;
@@ -126,11 +132,23 @@ public final class ReplayPlan {
 
 	/** Judges the range after the pass, and returns whether the replay may start. */
 	boolean judge() {
-		this.complete = !this.missed && !this.kept.gaps.touch(this.target.ids, this.selection)
+		// An erasure makes its gaps only as it reaches the messages.
+		boolean erasing = this.queues.orders()
+			.running(BacklogOrder.Action.DISCARD)
+			.stream()
+			.anyMatch(BacklogOrder::erases);
+		this.complete = !this.missed && !erasing && !this.kept.gaps.touch(this.target.ids, this.selection)
 				&& this.kept.redriven.stream()
 					.noneMatch((late) -> this.target.ids.contains(late.route())
 							&& this.selection.overlaps(late.receivedAt(), late.receivedAt()));
 		return this.complete || !this.mustBeComplete;
+	}
+
+	/** Called when the replay starts. */
+	void noteAdoptions() {
+		if (this.adopted > 0) {
+			this.kept.adoptions.add(this.target.key, this.adoptedArrivals.getMin(), this.adoptedArrivals.getMax());
+		}
 	}
 
 	public BacklogSelection selection() {
@@ -168,12 +186,22 @@ public final class ReplayPlan {
 				: routed && record.sequence() < this.selection.endSequence());
 		boolean wanted = due && record.receivedAt() >= this.cutoff && !notes.contains(Note.ERASED)
 				&& (!hasExpired(message) || (own && this.kept.notesExpiry(record.sequence())));
-		if (this.target.topics.test(message.topic()) && choose(record.sequence(), message, own, wanted)) {
+		boolean matches = this.target.topics.test(message.topic());
+		if (matches && choose(record.sequence(), message, own, wanted)) {
 			this.bytes.merge(this.cursor.segment(), (long) record.size(), Long::sum);
+			if (!own) {
+				this.adoptedArrivals.accept(record.receivedAt());
+			}
 		}
 		else {
-			this.missed |= own && due;
+			this.missed |= own ? due : inRange && !(matches && wanted) && wasAdopted(message);
 		}
+	}
+
+	private boolean wasAdopted(MqttDelivery message) {
+		return this.kept.adoptions
+			.routesOf(message.receivedAt().toEpochMilli(), (filter) -> filter.matches(message.topic()))
+			.anyMatch(this.target.ids::contains);
 	}
 
 	private boolean choose(long sequence, MqttDelivery message, boolean own, boolean wanted) {
@@ -222,12 +250,14 @@ public final class ReplayPlan {
 		if (own && copies != null && copies.adopted > 0) {
 			this.chosen.set(copies.adopted, false);
 			this.messages--;
+			this.adopted--;
 			copies.adopted = 0;
 		}
 		boolean chosen = wanted && (own || copies == null || !copies.decided);
 		if (chosen) {
 			this.chosen.set(sequence, true);
 			this.messages++;
+			this.adopted += own ? 0 : 1;
 		}
 		if (copies != null && (own || chosen)) {
 			copies.decided = true;
