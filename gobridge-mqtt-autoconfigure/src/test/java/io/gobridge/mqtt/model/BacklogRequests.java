@@ -42,6 +42,9 @@ final class BacklogRequests {
 	/** For each target of a move, the handlers whose backlogs were moved to it. */
 	private final Map<DeployedHandler, Set<DeployedHandler>> moved = new HashMap<>();
 
+	/** Whether discards also go to routes without a backlog. */
+	boolean erasesHandled;
+
 	private @Nullable Offer offer;
 
 	BacklogRequests(HandlerCalls.Host run, Deployment deployment, HandlingRules rules, Violations violations,
@@ -67,14 +70,19 @@ final class BacklogRequests {
 		}
 		Random random = this.run.random();
 		List<String> routes = this.run.process().router.inbox().routes().keySet().stream().sorted().toList();
+		if (this.erasesHandled && random.nextBoolean()) {
+			routes = this.deployment.handlers.stream().map((handler) -> handler.id).toList();
+		}
 		if (!routes.isEmpty()) {
 			TopicFilter filter = random.nextBoolean() ? TopicFilter.of(Deployment.pick(FILTERS, random)) : null;
 			BacklogSelection selection = BacklogSelection.of(Deployment.pick(routes, random), filter, null);
-			int acknowledged = this.run.replays().storedSoFar();
+			if (this.erasesHandled && random.nextInt(4) == 0) {
+				selection = selection.sparingHandled();
+			}
+			Set<Integer> stored = this.run.replays().storedSoFar();
 			control.scanner().count(new BacklogCursor(selection, 0)).thenAccept((count) -> {
 				this.violations.trace("counted ", count);
-				list(new Offer(control, count, new ArrayList<>(), acknowledged),
-						new BacklogCursor(count.selection(), 0));
+				list(new Offer(control, count, new ArrayList<>(), stored), new BacklogCursor(count.selection(), 0));
 			});
 		}
 	}
@@ -105,7 +113,7 @@ final class BacklogRequests {
 			message.servedDirectly.addAll(lineage);
 		}
 		BacklogOrder order = offer.control.discard(offer.count);
-		this.run.replays().discardRequested(order, offer.acknowledged);
+		this.run.replays().discardRequested(order, offer.messages, offer.stored);
 		order.stored().thenRun(() -> {
 			if (!this.run.isKilled() && !offer.messages.isEmpty()) {
 				this.run.note(InboxEvent.DISCARD_STORED);
@@ -173,7 +181,7 @@ final class BacklogRequests {
 					&& (evenWithReplay || order.action() != BacklogOrder.Action.REPLAY));
 	}
 
-	private record Offer(BacklogControl control, BacklogCount count, List<InboxMessage> messages, int acknowledged) {
+	private record Offer(BacklogControl control, BacklogCount count, List<InboxMessage> messages, Set<Integer> stored) {
 	}
 
 }

@@ -47,6 +47,9 @@ final class DeployedHandler {
 
 	boolean paused;
 
+	/** Whether a failed message becomes a stored retry. */
+	boolean retriesLater;
+
 	int concurrency = 1;
 
 	boolean batches;
@@ -74,6 +77,13 @@ final class DeployedHandler {
 		this.asynchronous = asynchronous;
 		this.parts.add(this);
 		this.lineage.add(this);
+	}
+
+	/** The id of the route, and the former ids that it declares. */
+	Set<String> ids() {
+		Set<String> ids = new HashSet<>(this.formerly);
+		ids.add(this.id);
+		return ids;
 	}
 
 	boolean subscribes(String topic) {

@@ -8,6 +8,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 import io.gobridge.mqtt.replica.volume.LaggingStandby;
 import io.gobridge.mqtt.store.StoreException;
@@ -33,6 +34,9 @@ final class Failovers {
 
 	private final Runnable routesRestart;
 
+	/** Returns what restores the present state of the application's tables. */
+	private final Supplier<Runnable> tables;
+
 	private final Random random;
 
 	private final Map<InboxMessage, Effects> replicated = new HashMap<>();
@@ -40,6 +44,8 @@ final class Failovers {
 	private InboxProcess process;
 
 	private LaggingStandby standby;
+
+	private Runnable restoreTables;
 
 	private int statementsUntilStall = -1;
 
@@ -59,7 +65,8 @@ final class Failovers {
 	private boolean reopening;
 
 	Failovers(InboxDatabase database, long seed, List<InboxMessage> messages, Violations violations,
-			Consumer<InboxEvent> events, Runnable routesRestart) {
+			Consumer<InboxEvent> events, Runnable routesRestart, Supplier<Runnable> tables) {
+		this.tables = tables;
 		this.database = database;
 		this.random = new Random(~seed);
 		this.messages = messages;
@@ -118,6 +125,7 @@ final class Failovers {
 	private void stall() {
 		this.violations.trace("the standby stalls");
 		this.standby = this.database.standby();
+		this.restoreTables = this.tables.get();
 		this.replicated.clear();
 		this.messages.forEach((message) -> this.replicated.put(message,
 				new Effects(Set.copyOf(message.outcomes), Set.copyOf(message.servedDirectly))));
@@ -132,6 +140,7 @@ final class Failovers {
 		}
 		this.violations.trace("failover");
 		this.standby.promote();
+		this.restoreTables.run();
 		for (InboxMessage message : this.messages) {
 			Effects kept = this.replicated.getOrDefault(message, new Effects(Set.of(), Set.of()));
 			if (message.outcomes.retainAll(kept.outcomes()) | message.servedDirectly.retainAll(kept.served())) {

@@ -2,16 +2,17 @@ package io.gobridge.mqtt.model;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-
-import org.jspecify.annotations.Nullable;
 
 import io.gobridge.mqtt.model.HandlerFaults.Failure;
 import io.gobridge.mqtt.route.MqttBatchException;
 import io.gobridge.mqtt.runtime.AbandonableCall;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Simulates the handlers of an {@link InboxRun}, and reports each call to
@@ -35,6 +36,9 @@ final class HandlerCalls {
 	 */
 	private final List<Runnable> open = new ArrayList<>();
 
+	/** Those of them that are redrives or stored retries. */
+	private final Set<Runnable> fromStore = new HashSet<>();
+
 	private int slowCalls;
 
 	HandlerCalls(Host host, Violations violations, HandlingRules rules, @Nullable IsolationRules isolation,
@@ -46,26 +50,26 @@ final class HandlerCalls {
 		this.faults = faults;
 	}
 
-	@Nullable CompletionStage<?> call(DeployedHandler handler, InboxMessage message) {
+	@Nullable CompletionStage<?> call(DeployedHandler handler, HandlerInput input) {
 		if (this.host.isKilled()) {
 			return this.host.process().newFuture();
 		}
-		begin(handler, List.of(message));
+		begin(handler, List.of(input.message()));
 		if (handler.asynchronous) {
-			return beginFuture(handler, message);
+			return beginFuture(handler, input);
 		}
-		Failure failure = finish(handler, message);
+		Failure failure = finish(handler, input);
 		if (failure != null) {
 			throw failure.exception.get();
 		}
 		return null;
 	}
 
-	private CompletionStage<?> beginFuture(DeployedHandler handler, InboxMessage message) {
+	private CompletionStage<?> beginFuture(DeployedHandler handler, HandlerInput input) {
 		CompletableFuture<@Nullable Void> result = this.host.process().newFuture();
 		this.host.note(InboxEvent.ASYNCHRONOUS_CALL);
 		Runnable completion = () -> {
-			Failure failure = finish(handler, message);
+			Failure failure = finish(handler, input);
 			if (failure == null) {
 				result.complete(null);
 			}
@@ -73,11 +77,14 @@ final class HandlerCalls {
 				result.completeExceptionally(failure.exception.get());
 			}
 		};
-		if (this.isolation != null && !this.host.mayWait(message)) {
+		if (this.isolation != null && !this.host.mayWait(input.message())) {
 			completion.run();
 		}
 		else {
 			this.open.add(completion);
+			if (input.message().replay == InboxMessage.FROM_STORE) {
+				this.fromStore.add(completion);
+			}
 		}
 		return result;
 	}
@@ -86,7 +93,8 @@ final class HandlerCalls {
 	 * Simulates a batch handler. A failing batch either reports the index of its failing
 	 * message, or fails as a whole without handling any.
 	 */
-	void callBatch(DeployedHandler handler, List<InboxMessage> messages) {
+	void callBatch(DeployedHandler handler, List<HandlerInput> inputs) {
+		List<InboxMessage> messages = inputs.stream().map(HandlerInput::message).toList();
 		if (!this.host.isKilled()) {
 			this.host.note(InboxEvent.BATCH_CALL);
 			begin(handler, messages);
@@ -99,10 +107,10 @@ final class HandlerCalls {
 		}
 		boolean named = failure != null && this.host.random().nextBoolean();
 		if (failure == null || named) {
-			messages.subList(0, good).forEach((message) -> record(handler, message, null));
+			inputs.subList(0, good).forEach((input) -> record(handler, input, null));
 		}
 		if (failure != null && (named || messages.size() == 1)) {
-			record(handler, messages.get(good), failure);
+			record(handler, inputs.get(good), failure);
 		}
 		this.host.reachEndOfCall();
 		if (failure != null) {
@@ -130,14 +138,15 @@ final class HandlerCalls {
 		this.isolation.returns(handler, messages);
 	}
 
-	private @Nullable Failure finish(DeployedHandler handler, InboxMessage message) {
-		Failure failure = this.faults.nextFailure(message, this.host.random());
-		record(handler, message, failure);
+	private @Nullable Failure finish(DeployedHandler handler, HandlerInput input) {
+		Failure failure = this.faults.nextFailure(input.message(), this.host.random());
+		record(handler, input, failure);
 		this.host.reachEndOfCall();
 		return failure;
 	}
 
-	private void record(DeployedHandler handler, InboxMessage message, @Nullable Failure failure) {
+	private void record(DeployedHandler handler, HandlerInput input, @Nullable Failure failure) {
+		InboxMessage message = input.message();
 		if (this.host.isKilled()) {
 			return;
 		}
@@ -146,7 +155,7 @@ final class HandlerCalls {
 			return;
 		}
 		if (failure == null) {
-			this.host.replays().succeeds(handler, message);
+			this.host.replays().succeeds(handler, input);
 		}
 		if (message.replay != 0) {
 			return;
@@ -186,6 +195,11 @@ final class HandlerCalls {
 
 	void processEnded() {
 		this.open.clear();
+	}
+
+	/** Ends the calls with messages of the inbox, which a failover has closed. */
+	void inboxClosed() {
+		this.open.retainAll(this.fromStore);
 	}
 
 	/** The parts of an {@link InboxRun} that its handlers use. */

@@ -139,7 +139,7 @@ final class HandlingRules {
 	}
 
 	void leaves(DeployedHandler handler, InboxMessage message) {
-		if (message.keepsItsPlace()) {
+		if (message.keepsItsPlace() && !message.expires()) {
 			this.left.merge(new Line(handler, message.topic), message.number, Math::min);
 		}
 	}

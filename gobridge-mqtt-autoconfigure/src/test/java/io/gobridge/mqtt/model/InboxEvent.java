@@ -34,6 +34,12 @@ enum InboxEvent {
 	// The following events occur only in runs with a retention.
 	REPLAYED, REPLAY_STOPPED, REPLAY_COMPLETE, KEPT_CHECKED,
 
+	// The following events occur only in runs where an operator repairs rows. A repair
+	// runs to its end, finds its range incomplete, or is refused for another reason.
+
+	REPAIRED, REPAIR_INCOMPLETE, REPAIR_REFUSED, ROWS_DELETED, ROW_CHECKED, REDRIVEN, RETRY_STORED, EXPIRED_REPLAYED,
+	ERASED, EVICTED,
+
 	// The following events need an inbox in a database, and count at most once per run.
 	FAILED_COMMIT, UNANSWERED_COMMIT, LATE_COMMIT,
 
@@ -41,7 +47,7 @@ enum InboxEvent {
 	FAILOVER, FAILOVER_AFTER_RECOVERY, FAILOVER_DURING_RECOVERY, RECOVERY_DURING_STOP, HANDLER_COMMIT_LOST;
 
 	boolean isOfReplay() {
-		return compareTo(REPLAYED) >= 0 && compareTo(KEPT_CHECKED) <= 0;
+		return compareTo(REPLAYED) >= 0 && compareTo(EVICTED) <= 0;
 	}
 
 }

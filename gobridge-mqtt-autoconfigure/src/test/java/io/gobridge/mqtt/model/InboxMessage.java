@@ -25,6 +25,9 @@ final class InboxMessage {
 
 	private static final int MARKER_BYTES = 20;
 
+	/** The {@link #replay} of a redriven dead letter or a stored retry. */
+	static final long FROM_STORE = -1;
+
 	final int number;
 
 	final String topic;
@@ -61,6 +64,9 @@ final class InboxMessage {
 	int resends;
 
 	boolean sent;
+
+	/** Whether the inbox has stored this message. */
+	boolean stored;
 
 	/**
 	 * Whether the broker sent this message while the inbox was suspended after a database
@@ -114,6 +120,10 @@ final class InboxMessage {
 	 */
 	boolean expires() {
 		return this.expiry != null;
+	}
+
+	boolean hasExpired(Instant now) {
+		return expires() && this.receivedAt.plus(this.expiry).isBefore(now);
 	}
 
 	/**

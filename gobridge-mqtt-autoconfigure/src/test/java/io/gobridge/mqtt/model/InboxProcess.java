@@ -19,7 +19,10 @@ import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.deadletter.RetryStore;
 import io.gobridge.mqtt.harness.TestRouter;
+import io.gobridge.mqtt.inbox.Inbox;
+import io.gobridge.mqtt.inbox.queue.ReplayNotes;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.plan.Coverage;
 import io.gobridge.mqtt.route.BatchRouteHandler;
@@ -30,6 +33,8 @@ import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.route.RouteConfiguration;
 import io.gobridge.mqtt.router.inbound.RoutePlanner;
 import io.gobridge.mqtt.router.inbound.Router;
+import io.gobridge.mqtt.router.inbox.BacklogControl;
+import io.gobridge.mqtt.router.support.RetryLater;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.runtime.Loss;
@@ -48,6 +53,8 @@ import io.gobridge.mqtt.session.TestEpochs;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.test.util.ReflectionTestUtils;
+
 /**
  * One simulated process of a model test: the real router with its inbox, on threads whose
  * tasks the test runs one at a time. A lane is a queue in which a route handles its
@@ -58,6 +65,9 @@ final class InboxProcess {
 	static final int WINDOW = 8;
 
 	private static final Duration GRACE = Duration.ofSeconds(30);
+
+	private static final RouterSettings.Retry LATER = new RouterSettings.Retry(2, Duration.ofSeconds(1), 2,
+			Duration.ofSeconds(2));
 
 	final Router router;
 
@@ -84,18 +94,26 @@ final class InboxProcess {
 
 	private final Deque<Runnable> disk = new ArrayDeque<>();
 
+	/** Session Present of the connection. */
+	boolean sessionPresent = true;
+
 	private @Nullable DefaultMqttRouteRegistry registry;
 
 	private @Nullable ConnectionEpoch epoch;
 
 	private InboundFlow.@Nullable OfEpoch inbound;
 
-	InboxProcess(SteppedClock clock, DeadLetterStore letters, InboxSetup setup) {
-		this(clock, letters, setup, WINDOW, Duration.ofMillis(500), RouterSettings.Outages.DEFAULT);
+	InboxProcess(SteppedClock clock, DeadLetterStore letters, InboxSetup setup, @Nullable RetryStore retries) {
+		this(clock, letters, setup, WINDOW, Duration.ofMillis(500), RouterSettings.Outages.DEFAULT, retries);
 	}
 
 	InboxProcess(SteppedClock clock, DeadLetterStore letters, InboxSetup setup, int window, Duration firstPause,
 			RouterSettings.Outages outages) {
+		this(clock, letters, setup, window, firstPause, outages, null);
+	}
+
+	private InboxProcess(SteppedClock clock, DeadLetterStore letters, InboxSetup setup, int window, Duration firstPause,
+			RouterSettings.Outages outages, @Nullable RetryStore retries) {
 		this.clock = clock;
 		this.preset = setup.preset();
 		this.threads = new SteppedThreads(clock);
@@ -120,6 +138,7 @@ final class InboxProcess {
 			.retention(setup.retention())
 			.outages(outages)
 			.deadLetters(letters)
+			.retryLater((retries != null) ? new RetryLater(retries, LATER, 1000) : null)
 			.degradations(this.degradations)
 			.losses(this.losses)
 			.build();
@@ -155,8 +174,8 @@ final class InboxProcess {
 		planner.start();
 		this.router.coverage(Coverage.of(filters.stream().map(TopicFilter::of).toList(), List.of(), Map.of()));
 		this.loop.runReady();
-		this.epoch = TestEpochs.of(1, new ConnAck(ProtocolVersion.MQTT_5, true, 65535, 2, true, null, 0, true, true,
-				true, null, null, null, null, null), new BareConnection() {
+		this.epoch = TestEpochs.of(1, new ConnAck(ProtocolVersion.MQTT_5, this.sessionPresent, 65535, 2, true, null, 0,
+				true, true, true, null, null, null, null, null), new BareConnection() {
 
 					@Override
 					public boolean pubAck(int packetId, int reasonCode) {
@@ -168,12 +187,15 @@ final class InboxProcess {
 		this.inbound = this.router.open(this.epoch);
 	}
 
-	private static MqttRouteDefinition define(DeployedHandler handler, HandlerCalls calls,
+	private MqttRouteDefinition define(DeployedHandler handler, HandlerCalls calls,
 			Function<MqttDelivery, InboxMessage> messages) {
 		MqttRouteDefinitionBuilder route = MqttRouteDefinition.builder(handler.id)
 			.autoStartup(!handler.paused)
 			.concurrency(handler.concurrency)
-			.onFailure(handler.redelivers ? OnFailure.REDELIVER : OnFailure.DEAD_LETTER);
+			.onFailure(handler.redelivers ? OnFailure.REDELIVER
+					: handler.retriesLater ? OnFailure.RETRY_LATER : OnFailure.DEAD_LETTER);
+		Function<MqttDelivery, HandlerInput> inputs = (delivery) -> new HandlerInput(messages.apply(delivery),
+				delivery.receivedAt(), roundOf(handler, delivery));
 		// By default, only a future's key waits, which keeps the same order.
 		if (!handler.awaitsCompletion || handler.concurrency > 1) {
 			route.awaitCompletion(handler.awaitsCompletion);
@@ -185,12 +207,24 @@ final class InboxProcess {
 			route.topic(handler.filter);
 		}
 		if (handler.batches) {
-			route.batchSize(5).batchTimeout(Duration.ofMillis(200)).asyncHandler(new Batches(handler, calls, messages));
+			route.batchSize(5).batchTimeout(Duration.ofMillis(200)).asyncHandler(new Batches(handler, calls, inputs));
 		}
 		else {
-			route.asyncHandler((delivery, acknowledgment) -> calls.call(handler, messages.apply(delivery)));
+			route.asyncHandler((delivery, acknowledgment) -> calls.call(handler, inputs.apply(delivery)));
 		}
 		return route.build();
+	}
+
+	/** Asks the inbox what a route with {@code deduplicateBy} asks it. */
+	private long roundOf(DeployedHandler handler, MqttDelivery delivery) {
+		BacklogControl control = this.router.backlogs();
+		ReplayNotes notes = (control != null) ? ((Inbox) ReflectionTestUtils.getField(control, "inbox")).replayNotes()
+				: null;
+		return (notes != null) ? notes.replayOf(handler.ids(), delivery) : 0;
+	}
+
+	Instant now() {
+		return this.clock.now();
 	}
 
 	<T> CompletableFuture<T> newFuture() {
@@ -245,18 +279,13 @@ final class InboxProcess {
 		this.inbound.accept(delivery, packetId, new int[0]);
 	}
 
-	void setPaused(DeployedHandler handler, boolean paused) {
+	CompletableFuture<Void> setPaused(DeployedHandler handler, boolean paused) {
 		handler.paused = paused;
-		setPaused(handler.id, paused);
+		return setPaused(handler.id, paused);
 	}
 
-	void setPaused(String route, boolean paused) {
-		if (paused) {
-			this.registry.pause(route);
-		}
-		else {
-			this.registry.resume(route);
-		}
+	CompletableFuture<Void> setPaused(String route, boolean paused) {
+		return paused ? this.registry.pause(route) : this.registry.resume(route);
 	}
 
 	/**
@@ -327,16 +356,16 @@ final class InboxProcess {
 	}
 
 	private record Batches(DeployedHandler handler, HandlerCalls calls,
-			Function<MqttDelivery, InboxMessage> messages) implements BatchRouteHandler {
+			Function<MqttDelivery, HandlerInput> inputs) implements BatchRouteHandler {
 
 		@Override
 		public Object read(MqttDelivery delivery) {
-			return this.messages.apply(delivery);
+			return this.inputs.apply(delivery);
 		}
 
 		@Override
 		public @Nullable CompletionStage<?> handle(List<Object> elements) {
-			this.calls.callBatch(this.handler, elements.stream().map(InboxMessage.class::cast).toList());
+			this.calls.callBatch(this.handler, elements.stream().map(HandlerInput.class::cast).toList());
 			return null;
 		}
 

@@ -31,6 +31,7 @@ import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.router.inbox.InboxSnapshot;
 import io.gobridge.mqtt.router.inbox.SkipResult;
 import io.gobridge.mqtt.session.Degradation.Reason;
+import io.gobridge.mqtt.session.ProblemKind;
 import io.gobridge.mqtt.session.SteppedClock;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.StoreException;
@@ -46,7 +47,7 @@ import org.opentest4j.TestAbortedException;
  * A key is what a route orders messages by, normally the topic. A backlog is stranded if
  * no route may take it, for example because its route was removed.
  */
-final class InboxRun implements HandlerCalls.Host {
+final class InboxRun implements Repairs.Host {
 
 	private static final Duration TICK = Duration.ofMillis(500);
 
@@ -63,6 +64,11 @@ final class InboxRun implements HandlerCalls.Host {
 	private static final int SIX_MINUTES = 720;
 
 	private static final int ENDLESS = 200_000;
+
+	/**
+	 * The tasks after which a request that has no answer has to wait for time to pass.
+	 */
+	private static final int PROMPT_TASKS = 200;
 
 	/**
 	 * Enough ticks to outlast the inbox's wait for unreadable sectors, and the longest
@@ -100,7 +106,9 @@ final class InboxRun implements HandlerCalls.Host {
 
 	private final @Nullable Failovers failovers;
 
-	private final FailingLetterStore letters = new FailingLetterStore(this::keep, this.eventsOfStep::add);
+	private final FailingLetterStore letters = new FailingLetterStore(this::addLetter, this.eventsOfStep::add);
+
+	private final FailedMessages failed = new FailedMessages(this::isKilled, this::addRetry);
 
 	private final List<InboxMessage> messages = new ArrayList<>();
 
@@ -128,6 +136,11 @@ final class InboxRun implements HandlerCalls.Host {
 
 	private final Replays replays;
 
+	private final RepairRules repairRules;
+
+	/** Set only in runs with repairs, which also have stored retries. */
+	private final @Nullable Repairs repairs;
+
 	private final int largestPayload;
 
 	private int processNumber;
@@ -139,6 +152,11 @@ final class InboxRun implements HandlerCalls.Host {
 	private @Nullable InboxProcess process;
 
 	private boolean connected;
+
+	/** Whether the broker has a session. */
+	private boolean sessionPresent;
+
+	private boolean draining;
 
 	private boolean killed;
 
@@ -159,7 +177,8 @@ final class InboxRun implements HandlerCalls.Host {
 	private boolean damageReported;
 
 	private InboxRun(@Nullable DatabaseKind kind, long seed, boolean preset, boolean skips, boolean failsOver,
-			boolean keeps, InboxFiles files, Violations violations, Map<InboxEvent, Long> counters) throws IOException {
+			boolean keeps, boolean repairs, InboxFiles files, Violations violations, Map<InboxEvent, Long> counters)
+			throws IOException {
 		this.random = new Random(seed * 0x9E3779B97F4A7C15L);
 		this.violations = violations;
 		this.counters = counters;
@@ -168,8 +187,8 @@ final class InboxRun implements HandlerCalls.Host {
 		this.volume = new InboxVolume(files.directory(), this.random, violations,
 				() -> reachMoment(InboxEvent.KILL_AT_DISK_OPERATION));
 		this.database = (kind != null) ? new InboxDatabase(kind, seed, this::reachStatement) : null;
-		this.failovers = failsOver
-				? new Failovers(this.database, seed, this.messages, violations, this::count, this::wentBack) : null;
+		this.failovers = failsOver ? new Failovers(this.database, seed, this.messages, violations, this::count,
+				this::wentBack, this::saveTables) : null;
 		if (failsOver) {
 			this.database.renews = seed % 2 == 0;
 		}
@@ -185,8 +204,14 @@ final class InboxRun implements HandlerCalls.Host {
 		this.faults.percent = Deployment.pick(List.of(0, 5, 30), this.random);
 		InboxSetup setup = preset ? InboxSetup.withPreset(this.random, this.largestPayload <= 400) : InboxSetup.PLAIN;
 		this.setup = keeps ? setup.keeping((seed % 3 == 0) ? Duration.ofSeconds(20) : Duration.ofDays(1)) : setup;
+		// An inbox is complete from its beginning only if the session is new.
+		this.sessionPresent = !keeps || seed % 7 == 0;
+		this.repairRules = new RepairRules(this.deployment, this.messages, this.failed, violations, this::count,
+				this.volume.faults::failedReads);
+		this.repairs = repairs
+				? new Repairs(this, this.deployment, this.messages, this.failed, this.repairRules, violations) : null;
 		this.replays = new Replays(this, this.deployment, violations, this.messages,
-				() -> this.volume.faults.failedReads() > 0);
+				() -> this.volume.faults.failedReads() > 0, this.repairRules);
 		// IsolationRules are not enforced in runs with operator requests or failovers. A
 		// skip or failover ends retries early, and lets an old handler call overlap later
 		// ones, which those rules forbid.
@@ -194,6 +219,7 @@ final class InboxRun implements HandlerCalls.Host {
 				this.clock, this.setup.maxRetries(), () -> this.volume.faults.failedReads() > 0);
 		this.calls = new HandlerCalls(this, violations, this.rules, preset ? this.isolation : null, this.faults);
 		this.requests = new BacklogRequests(this, this.deployment, this.rules, violations, this::messageOf);
+		this.requests.erasesHandled = repairs;
 		violations.trace(this.setup);
 	}
 
@@ -216,8 +242,12 @@ final class InboxRun implements HandlerCalls.Host {
 		try (InboxFiles files = new InboxFiles()) {
 			boolean skips = script.stream().anyMatch((step) -> step.action().isOfOperator());
 			boolean failsOver = script.stream().anyMatch((step) -> step.action() == InboxStep.Action.FAIL_OVER);
-			boolean keeps = script.stream().anyMatch((step) -> step.action() == InboxStep.Action.REPLAY);
-			InboxRun run = new InboxRun(kind, seed, preset, skips, failsOver, keeps, files, violations, counters);
+			boolean repairs = script.stream()
+				.anyMatch((step) -> step.action() == InboxStep.Action.REPAIR
+						|| step.action() == InboxStep.Action.REDRIVE);
+			boolean keeps = repairs || script.stream().anyMatch((step) -> step.action() == InboxStep.Action.REPLAY);
+			InboxRun run = new InboxRun(kind, seed, preset, skips, failsOver, keeps, repairs, files, violations,
+					counters);
 			try {
 				run.play(script);
 			}
@@ -275,6 +305,8 @@ final class InboxRun implements HandlerCalls.Host {
 				.add((inbox.bytes() > inbox.maxBytes() * 0.9) ? InboxEvent.INBOX_FULL : InboxEvent.VOLUME_FULL);
 		}
 		noteIf(this.process != null && !this.process.reported(Reason.HOLD_LIMIT).isEmpty(), InboxEvent.HOLD_LIMIT);
+		noteIf(this.process != null && this.process.degradations.has(ProblemKind.RETENTION_SHORT, ""),
+				InboxEvent.EVICTED);
 		if (this.killed) {
 			endProcess();
 		}
@@ -351,6 +383,8 @@ final class InboxRun implements HandlerCalls.Host {
 			case DISCARD -> request(this.requests::discard);
 			case MOVE -> request(this.requests::move);
 			case REPLAY -> request(this.replays::request);
+			case REPAIR -> this.repairs.repairAny();
+			case REDRIVE -> request(this.repairs::redriveSome);
 			case AWAIT_HEALTHY_KEYS -> awaitHealthyKeys();
 			default -> {
 				if (!this.deployment.handlers.isEmpty()) {
@@ -365,6 +399,37 @@ final class InboxRun implements HandlerCalls.Host {
 	private void request(Runnable request) {
 		request.run();
 		runTasks(this.random.nextInt(8));
+	}
+
+	@Override
+	public void await(CompletableFuture<?> request) {
+		for (int i = 0; i < PROMPT_TASKS && !request.isDone(); i++) {
+			runTasks(1);
+		}
+		if (!request.isDone()) {
+			passUntil(LONG_TICKS, request::isDone);
+		}
+	}
+
+	@Override
+	public void interlude() {
+		if (this.draining || this.killed || this.process == null) {
+			return;
+		}
+		switch (this.random.nextInt(12)) {
+			case 0, 1 -> publish();
+			case 2 -> takeInProcess(InboxStep.Action.PASS_TIME);
+			case 3, 4 -> takeInProcess(InboxStep.Action.REDRIVE);
+			case 5 -> takeInProcess(InboxStep.Action.DISCARD);
+			case 6 -> {
+				kill(InboxEvent.KILL_BETWEEN_STEPS);
+				if (this.killed) {
+					endProcess();
+					start();
+				}
+			}
+			default -> runTasks(this.random.nextInt(4));
+		}
 	}
 
 	/**
@@ -543,7 +608,7 @@ final class InboxRun implements HandlerCalls.Host {
 			if (this.preset && this.random.nextInt(40) == 0) {
 				this.faults.breakMessage(message, this.random.nextBoolean() ? Failure.UNKNOWN : Failure.NOT_RETRYABLE);
 			}
-			if (this.preset && this.random.nextInt(20) == 0) {
+			if ((this.preset || this.repairs != null) && this.random.nextInt(20) == 0) {
 				message.expireSoon(this.clock.now());
 			}
 			this.messages.add(message);
@@ -596,6 +661,7 @@ final class InboxRun implements HandlerCalls.Host {
 			message.owedTo.addAll(this.deployment.subscribers(message.topic));
 		}
 		message.deployment = this.deployment.number;
+		message.stored = true;
 	}
 
 	private void confirmQos0(InboxProcess receiver) {
@@ -607,6 +673,11 @@ final class InboxRun implements HandlerCalls.Host {
 
 	private InboxMessage messageOf(MqttDelivery delivery) {
 		InboxMessage message = this.messages.get(InboxMessage.numberOf(delivery));
+		if (FailedMessages.isSourceOf(delivery)) {
+			InboxMessage stored = message.replayedBy(InboxMessage.FROM_STORE);
+			stored.firstProcess = this.processNumber;
+			return stored;
+		}
 		long replay = StoredDelivery.of(delivery).replay();
 		return (replay != 0) ? message.replayedBy(replay) : message;
 	}
@@ -646,10 +717,24 @@ final class InboxRun implements HandlerCalls.Host {
 		this.eventsOfStep.add(event);
 	}
 
-	private void keep(DeadLetter letter) {
-		if (this.killed) {
-			return;
+	private void addLetter(DeadLetter letter) {
+		if (!this.killed) {
+			this.failed.addLetter(letter);
+			keep(letter);
 		}
+	}
+
+	private void addRetry(DeadLetter message) {
+		this.violations.trace("a retry is stored");
+		note(InboxEvent.RETRY_STORED);
+		keep(message);
+	}
+
+	private Runnable saveTables() {
+		return this.repairRules.save();
+	}
+
+	private void keep(DeadLetter letter) {
 		InboxMessage message = messageOf(letter.delivery());
 		this.violations.trace("dead letter ", letter.metadata().code(), " of ", letter.metadata().route(), ": ",
 				message);
@@ -698,7 +783,9 @@ final class InboxRun implements HandlerCalls.Host {
 	private void wentBack() {
 		this.rules.wentBack();
 		this.replays.wentBack();
-		this.calls.processEnded();
+		this.calls.inboxClosed();
+		// The failover may have undone a skip or discard.
+		this.messages.forEach((message) -> message.skippedFor.clear());
 		// Unacknowledged messages may be stored twice, since their write may have
 		// committed although its response was lost.
 		this.inFlight.values().stream().filter((message) -> !message.postponed).forEach((message) -> message.resends++);
@@ -820,7 +907,16 @@ final class InboxRun implements HandlerCalls.Host {
 		this.qos0.processStarts();
 		this.processNumber++;
 		this.healthyTicks = 0;
-		this.process = new InboxProcess(this.clock, this.letters, this.setup);
+		if (this.setup.retention() != null) {
+			// The inbox relies on a start taking longer than a millisecond.
+			this.clock.advance(Duration.ofMillis(2));
+		}
+		if (this.repairs != null) {
+			this.deployment.handlers.forEach((handler) -> handler.retriesLater = handler.id.hashCode() % 2 == 0);
+		}
+		this.process = new InboxProcess(this.clock, this.letters, this.setup,
+				(this.repairs != null) ? this.failed : null);
+		this.process.sessionPresent = this.sessionPresent;
 		long failedReads = this.volume.faults.failedReads();
 		long failedOperations = this.volume.failedOperations();
 		try {
@@ -829,6 +925,7 @@ final class InboxRun implements HandlerCalls.Host {
 					: this.volume.directory;
 			this.process.start(directory, this.deployment, this.calls, this::messageOf, this::acknowledged);
 			this.connected = true;
+			this.sessionPresent = true;
 			leads(this.process);
 		}
 		catch (StoreException | UncheckedIOException ex) {
@@ -938,6 +1035,7 @@ final class InboxRun implements HandlerCalls.Host {
 	}
 
 	private void drain() {
+		this.draining = true;
 		this.momentsUntilKill = -1;
 		this.faults.end();
 		Optional.ofNullable(this.failovers).ifPresent(Failovers::end);
@@ -979,8 +1077,24 @@ final class InboxRun implements HandlerCalls.Host {
 		this.messages.stream().filter((message) -> !HandlingRules.isAccountedFor(message)).forEach(this::checkLoss);
 		if (this.setup.retention() != null && this.violations.isEmpty()) {
 			this.replays.checkTotals();
-			this.deployment.handlers.forEach(this::replayAll);
+			this.deployment.handlers.forEach((this.repairs != null) ? this::repairAll : this::replayAll);
 		}
+		if (this.repairs != null && this.violations.isEmpty()) {
+			this.repairs.redriveAll();
+			checkRows();
+		}
+	}
+
+	private void repairAll(DeployedHandler handler) {
+		checkRows();
+		this.repairs.repairAll(handler);
+		checkRows();
+	}
+
+	private void checkRows() {
+		require(() -> this.requests.haveEnded() && isDrained() && !this.failed.hasRetries()
+				&& !this.repairs.isRedriving(), "A replay, redrive or stored retry does not end");
+		this.repairRules.check();
 	}
 
 	private void stopStrandedReplays() {

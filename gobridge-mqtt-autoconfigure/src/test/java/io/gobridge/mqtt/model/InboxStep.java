@@ -63,6 +63,20 @@ record InboxStep(Action action, int seed) {
 			.toList();
 	}
 
+	/**
+	 * Adds steps in which an operator repairs rows, redrives dead letters, discards
+	 * messages, or only replays them.
+	 */
+	static List<InboxStep> withRepairs(List<InboxStep> script) {
+		List<Action> requests = List.of(Action.REPAIR, Action.REPAIR, Action.REPAIR, Action.REPAIR, Action.REDRIVE,
+				Action.REDRIVE, Action.REDRIVE, Action.DISCARD, Action.DISCARD, Action.SKIP, Action.REPLAY);
+		return script.stream().flatMap((step) -> {
+			int choice = Math.floorMod(step.seed >> 16, 2 * requests.size());
+			return (choice >= requests.size()) ? Stream.of(step)
+					: Stream.of(step, new InboxStep(requests.get(choice), step.seed + 2));
+		}).toList();
+	}
+
 	/** Replaces the disk faults of a script with failing SQL statements and kills. */
 	static List<InboxStep> onDatabase(List<InboxStep> script) {
 		return script.stream()
@@ -97,7 +111,8 @@ record InboxStep(Action action, int seed) {
 
 		// script() never picks the following actions. Methods such as withSkips() insert
 		// them.
-		SKIP(0), DISCARD(0), MOVE(0), REPLAY(0), FAIL_STATEMENTS(0), STALL_STANDBY(0), FAIL_OVER(0);
+		SKIP(0), DISCARD(0), MOVE(0), REPLAY(0), REPAIR(0), REDRIVE(0), FAIL_STATEMENTS(0), STALL_STANDBY(0),
+		FAIL_OVER(0);
 
 		private static final Set<Action> OF_DISK = EnumSet.range(FILL_VOLUME, BREAK_VOLUME);
 
@@ -108,7 +123,7 @@ record InboxStep(Action action, int seed) {
 		}
 
 		boolean isOfOperator() {
-			return this == SKIP || this == DISCARD || this == MOVE || this == REPLAY;
+			return compareTo(SKIP) >= 0 && compareTo(REDRIVE) <= 0;
 		}
 
 	}

@@ -47,6 +47,8 @@ class RandomInboxTests {
 
 	private static final int REPLAY_RUNS = 150;
 
+	private static final int REPAIR_RUNS = 100;
+
 	private static final int STEPS = 50;
 
 	@Test
@@ -95,6 +97,18 @@ class RandomInboxTests {
 	void replaysOutlastTakeoversAndFailovers() {
 		search(DatabaseKind.H2, true, (script) -> InboxStep.withReplays(InboxStep.withFailovers(script)), SKIP_RUNS,
 				Set.of(InboxEvent.REPLAYED));
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void repairsLeaveOneRowOrADeadLetterForEachMessage(boolean preset) {
+		search(preset, InboxStep::withRepairs, REPAIR_RUNS, EnumSet.range(InboxEvent.REPAIRED, InboxEvent.EVICTED));
+	}
+
+	@Test
+	void repairsOutlastTakeoversAndFailovers() {
+		search(DatabaseKind.H2, true, (script) -> InboxStep.withRepairs(InboxStep.withFailovers(script)), SKIP_RUNS,
+				Set.of(InboxEvent.ROWS_DELETED, InboxEvent.REDRIVEN, InboxEvent.FAILOVER));
 	}
 
 	@ParameterizedTest

@@ -9,10 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.inbox.queue.BacklogOrder;
 import io.gobridge.mqtt.inbox.queue.BacklogSelection;
+import io.gobridge.mqtt.inbox.queue.ReplayPlan;
 import io.gobridge.mqtt.router.inbox.BacklogControl;
 import io.gobridge.mqtt.topic.TopicFilter;
 
@@ -34,6 +37,8 @@ final class Replays {
 	/** Whether the disk has hidden data, which may lose or repeat any message. */
 	private final BooleanSupplier damaged;
 
+	private final RepairRules repairs;
+
 	/** The replays by their number. */
 	private final Map<Long, Replay> replays = new HashMap<>();
 
@@ -44,6 +49,12 @@ final class Replays {
 
 	/** The dead letters since the last crash, which no later replay may bring back. */
 	private final Set<Work> surelyGivenUp = new HashSet<>();
+
+	/** The messages that were redriven, or handled as a stored retry. */
+	private final Set<Integer> redriven = new HashSet<>();
+
+	/** The replayed messages that a handler has begun. */
+	private final Set<List<Number>> begun = new HashSet<>();
 
 	private final List<Erasure> erasures = new ArrayList<>();
 
@@ -58,7 +69,8 @@ final class Replays {
 	private boolean asked;
 
 	Replays(HandlerCalls.Host run, Deployment deployment, Violations violations, List<InboxMessage> messages,
-			BooleanSupplier damaged) {
+			BooleanSupplier damaged, RepairRules repairs) {
+		this.repairs = repairs;
 		this.run = run;
 		this.deployment = deployment;
 		this.violations = violations;
@@ -79,12 +91,17 @@ final class Replays {
 		}
 		this.violations.trace("stop of the replay for ", handler);
 		this.requests++;
+		this.repairs.takenFromReplays((owner, message) -> handler.lineage.contains(owner));
 		control().stopReplay(handler.id).thenRun(() -> this.run.note(InboxEvent.REPLAY_STOPPED));
 	}
 
 	void begin(DeployedHandler handler) {
+		begin(handler, control().plan(BacklogSelection.of(handler.id, null, null).since(Instant.EPOCH)));
+	}
+
+	CompletableFuture<BacklogOrder> begin(DeployedHandler handler, ReplayPlan plan) {
 		Set<Work> excluded = Set.copyOf(this.surelyGivenUp);
-		List<Erasure> erased = this.erasures.stream().filter(Erasure::isComplete).toList();
+		this.repairs.replayRequested(handler);
 		this.violations.trace("replay for ", handler);
 		this.asked = true;
 		// The handler may inherit a replay, and then gets each message once for both.
@@ -92,14 +109,15 @@ final class Replays {
 			.stream()
 			.anyMatch((order) -> order.outcome() == null && !order.route().equals(handler.id)
 					&& !Collections.disjoint(this.deployment.lineageOf(order.route()), handler.lineage));
-		control().replay(control().plan(BacklogSelection.of(handler.id, null, null).since(Instant.EPOCH)))
-			.thenAccept((order) -> {
-				if (!this.run.isKilled()) {
-					this.violations.trace("replay of ", order.total(), " for ", handler);
-					this.replays.put(order.startedAt().toEpochMilli(), new Replay(handler, order, excluded, erased));
-					this.requests += inherits ? 1 : 0;
-				}
-			});
+		CompletableFuture<BacklogOrder> accepted = control().replay(plan);
+		accepted.thenAccept((order) -> {
+			if (!this.run.isKilled()) {
+				this.violations.trace("replay of ", order.total(), " for ", handler);
+				this.replays.put(order.startedAt().toEpochMilli(), new Replay(handler, order, excluded));
+				this.requests += inherits ? 1 : 0;
+			}
+		});
+		return accepted;
 	}
 
 	private BacklogControl control() {
@@ -108,6 +126,11 @@ final class Replays {
 
 	void begins(DeployedHandler handler, InboxMessage message) {
 		Replay replay = this.replays.get(message.replay);
+		// A call that an erasure finds running may be retried.
+		if (message.replay > 0 && this.begun.add(List.of(message.replay, message.number))) {
+			this.violations.unless(this.erasures.stream().noneMatch((erasure) -> erasure.hasErased(message)),
+					"An erased message is replayed: ", message);
+		}
 		if (message.replay == 0) {
 			this.replays.values()
 				.stream()
@@ -119,17 +142,29 @@ final class Replays {
 		}
 	}
 
-	void succeeds(DeployedHandler handler, InboxMessage message) {
+	void succeeds(DeployedHandler handler, HandlerInput input) {
+		InboxMessage message = input.message();
 		this.handled.add(new Work(handler, message.number));
+		if (message.replay == 0) {
+			this.handled.add(new Work(handler, message.number, handler.id));
+		}
+		if (message.replay == InboxMessage.FROM_STORE) {
+			this.violations.trace(handler.id, " has handled the stored ", message);
+			this.redriven.add(message.number);
+		}
 		Replay replay = this.replays.get(message.replay);
 		if (replay != null) {
 			this.violations.trace(handler.id, " replays ", message);
 			this.run.note(InboxEvent.REPLAYED);
+			if (this.messages.get(message.number).hasExpired(this.run.process().now())) {
+				this.run.note(InboxEvent.EXPIRED_REPLAYED);
+			}
 			boolean mayRepeat = replay.crashes != this.crashes || !this.messages.get(message.number).keepsItsPlace()
 					|| replay.handler != handler || this.damaged.getAsBoolean();
 			this.violations.unless(!replay.done.contains(message.number) || mayRepeat, "Replayed twice: ", message);
 			replay.done.add(message.number);
 		}
+		this.repairs.succeeds(handler, input);
 	}
 
 	void givenUp(Set<DeployedHandler> lineage, String route, InboxMessage message, long number) {
@@ -143,9 +178,12 @@ final class Replays {
 		}
 	}
 
-	/** How many of the first messages are sure to be stored, or to be gone. */
-	int storedSoFar() {
-		return (int) this.messages.stream().takeWhile((message) -> !message.owedTo.isEmpty()).count();
+	/** The numbers of the messages that the inbox is sure to have stored. */
+	Set<Integer> storedSoFar() {
+		return this.messages.stream()
+			.filter((message) -> message.stored)
+			.map((message) -> message.number)
+			.collect(Collectors.toSet());
 	}
 
 	/** An operator skips or discards messages, possibly of a running replay. */
@@ -153,10 +191,22 @@ final class Replays {
 		this.requests++;
 	}
 
-	void discardRequested(BacklogOrder order, int sent) {
+	void discardRequested(BacklogOrder order, List<InboxMessage> listed, Set<Integer> stored) {
 		removalRequested();
-		if (order.selection().topicFilter() != null) {
-			this.erasures.add(new Erasure(order, order.selection().topicFilter(), sent));
+		Set<DeployedHandler> lineage = this.deployment.lineageOf(order.route());
+		for (InboxMessage message : listed) {
+			if (message.replay == 0) {
+				lineage.forEach((handler) -> this.repairs.discarded(handler, message));
+			}
+			else {
+				this.repairs.takenFromReplays((owner, any) -> lineage.contains(owner) && any.number == message.number);
+			}
+		}
+		TopicFilter filter = order.selection().topicFilter();
+		if (filter != null && !order.selection().sparesHandled()) {
+			this.run.note(InboxEvent.ERASED);
+			this.erasures.add(new Erasure(order, filter, stored));
+			this.repairs.takenFromReplays((owner, message) -> filter.matches(message.topic));
 		}
 	}
 
@@ -172,6 +222,7 @@ final class Replays {
 
 	void mayRepeat() {
 		this.crashes++;
+		this.repairs.mayRepeatAll();
 		this.sentSinceCrash = this.messages.size();
 		this.surelyGivenUp.clear();
 	}
@@ -182,19 +233,18 @@ final class Replays {
 		this.requests++;
 		// The stop of a replay may be lost, and the replay then continues.
 		this.replays.values().forEach((replay) -> replay.newest.clear());
-		this.erasures.replaceAll((erasure) -> new Erasure(erasure.order, erasure.filter, 0));
+		this.erasures.replaceAll((erasure) -> new Erasure(erasure.order, erasure.filter, Set.of()));
 	}
 
 	/** Checks, once all replays have ended, that each has delivered its messages. */
 	void checkTotals() {
-		long expiring = this.messages.stream().filter(InboxMessage::expires).count();
 		for (BacklogOrder order : control().orders()) {
 			Replay replay = this.replays.get(order.startedAt().toEpochMilli());
 			if (order.action() == BacklogOrder.Action.REPLAY && replay != null && replay.requests == this.requests
 					&& replay.deployment == this.deployment.number && !this.damaged.getAsBoolean()
 					&& (replay.crashes == this.crashes || order.outcome().message() == null)) {
 				this.run.note(InboxEvent.REPLAY_COMPLETE);
-				this.violations.unless(replay.done.size() + expiring >= order.done(), "The replay for ", replay.handler,
+				this.violations.unless(replay.done.size() >= order.done(), "The replay for ", replay.handler,
 						" has delivered ", replay.done.size(), " of ", order.done());
 			}
 		}
@@ -215,7 +265,11 @@ final class Replays {
 		}
 		for (InboxMessage message : this.messages) {
 			Work work = new Work(handler, message.number);
-			boolean mayBeGone = message.expires() || message.skips > 0
+			// A crash may put a handled message back into the backlog, where it expires.
+			// An expired message also stays out if the route has had it only in a replay.
+			boolean mayHaveExpired = message.expires() && (message.number < this.sentSinceCrash
+					|| !this.handled.contains(new Work(handler, message.number, handler.id)));
+			boolean mayBeGone = mayHaveExpired || message.skips > 0
 					|| handler.lineage.stream()
 						.anyMatch((part) -> this.givenUp.contains(new Work(part, message.number)))
 					|| this.damaged.getAsBoolean() || oldestKept == null
@@ -237,11 +291,12 @@ final class Replays {
 
 	}
 
-	/** A discard of the messages on some topics, among the first that were sent. */
-	private record Erasure(BacklogOrder order, TopicFilter filter, int sent) {
+	/** A discard of the stored messages on some topics, including the handled ones. */
+	private record Erasure(BacklogOrder order, TopicFilter filter, Set<Integer> stored) {
 
-		boolean isComplete() {
-			return this.order.outcome() != null;
+		boolean hasErased(InboxMessage message) {
+			return this.order.outcome() != null && this.stored.contains(message.number)
+					&& this.filter.matches(message.topic);
 		}
 
 	}
@@ -260,8 +315,6 @@ final class Replays {
 
 		final Set<Work> excluded;
 
-		final List<Erasure> erased;
-
 		final List<Integer> done = new ArrayList<>();
 
 		final Set<Integer> begun = new HashSet<>();
@@ -269,11 +322,10 @@ final class Replays {
 		/** By topic, the newest message that the handler has begun since the start. */
 		final Map<String, Integer> newest = new HashMap<>();
 
-		Replay(DeployedHandler handler, BacklogOrder order, Set<Work> excluded, List<Erasure> erased) {
+		Replay(DeployedHandler handler, BacklogOrder order, Set<Work> excluded) {
 			this.handler = handler;
 			this.route = order.route();
 			this.excluded = excluded;
-			this.erased = erased;
 		}
 
 		void check(InboxMessage message) {
@@ -281,12 +333,8 @@ final class Replays {
 				return;
 			}
 			Violations violations = Replays.this.violations;
-			violations.unless(!this.excluded.contains(new Work(this.handler, message.number, this.route)),
-					"A dead letter is replayed: ", message);
-			violations.unless(
-					this.erased.stream()
-						.noneMatch((erasure) -> message.number < erasure.sent && erasure.filter.matches(message.topic)),
-					"An erased message is replayed: ", message);
+			violations.unless(!this.excluded.contains(new Work(this.handler, message.number, this.route))
+					|| Replays.this.redriven.contains(message.number), "A dead letter is replayed: ", message);
 			int newest = this.newest.merge(message.topic, message.number, Math::max);
 			violations.unless(newest == message.number || this.deployment != Replays.this.deployment.number,
 					"Replayed after message ", newest, ": ", message);
