@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EmbeddedDeadLetterStore implements DeadLetterStore {
 
-	private static final String METADATA = "dead-letter";
+	private static final String METADATA = EmbeddedStore.DEAD_LETTERS;
 
 	private static final String MESSAGE = "dead-letter-message";
 

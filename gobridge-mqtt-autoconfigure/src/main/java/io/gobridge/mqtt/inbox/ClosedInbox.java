@@ -3,10 +3,13 @@ package io.gobridge.mqtt.inbox;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 import io.gobridge.mqtt.inbox.log.InboxHealth;
@@ -14,16 +17,19 @@ import io.gobridge.mqtt.inbox.log.InboxLog;
 import io.gobridge.mqtt.inbox.log.InboxRecord;
 import io.gobridge.mqtt.inbox.log.LogRecovery;
 import io.gobridge.mqtt.inbox.log.OwnerTable;
+import io.gobridge.mqtt.inbox.log.ScrubRound;
 import io.gobridge.mqtt.inbox.log.Segment;
 import io.gobridge.mqtt.inbox.queue.InboxQueue;
 import io.gobridge.mqtt.inbox.queue.JournalReplay;
 import io.gobridge.mqtt.inbox.queue.QueueBacklog;
 import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.inbox.queue.QueueTable;
+import io.gobridge.mqtt.inbox.queue.Retention;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.store.StoreDirectory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An inbox that no session has open, such as that of a renamed session. Its methods wait
@@ -65,6 +71,62 @@ public final class ClosedInbox implements AutoCloseable {
 	/** The arrival time of the oldest message that may still reach a handler. */
 	public Optional<Instant> oldestArrival() {
 		return QueueBacklog.oldestArrival(this.queues.backlogs());
+	}
+
+	/**
+	 * When a {@link #scrub} may have something to remove; {@link Instant#MAX} if never.
+	 * @param retention how long handled messages are kept, or {@code null} for not at all
+	 */
+	public Instant scrubDue(@Nullable Duration retention) {
+		if (!this.log.stale().unscrubbed().isEmpty()) {
+			return Instant.EPOCH;
+		}
+		return this.log.segments()
+			.values()
+			.stream()
+			.filter(this.log::keeps)
+			.findFirst()
+			.map((oldest) -> (retention != null) ? Instant.ofEpochMilli(oldest.earliest()).plus(retention)
+					: Instant.EPOCH)
+			.orElse(Instant.MAX);
+	}
+
+	/**
+	 * Removes the bytes that a running inbox would remove: those of expired, discarded
+	 * and given-up messages. The backlog stays.
+	 * @param ago tells the arrival time of a message of an age
+	 * @param wanted asked before each rewrite, so that a session can have its inbox back
+	 */
+	public void scrub(@Nullable Duration retention, Function<Duration, Instant> ago, BooleanSupplier wanted) {
+		try {
+			if (this.queues.keptFrom() != OwnerTable.KEEPS_NONE) {
+				Retention expiry = new Retention(this.log, this.queues, retention, ago, false, () -> {
+				});
+				while (wanted.getAsBoolean() && expiry.advance()) {
+					this.log.checkpoint(true);
+				}
+			}
+			ScrubRound<InboxQueue> round = new ScrubRound<>(this.log);
+			this.log.checkpoint(true);
+			while (round.hasNext() && wanted.getAsBoolean()) {
+				round.advance();
+				this.log.checkpoint(true);
+			}
+			if (!round.hasNext()) {
+				// No route finishes a record here, so further rounds would find nothing.
+				this.log.stale().clear();
+			}
+			// The other checkpoint file must not list the deleted segments either.
+			this.log.markDirty();
+			this.log.checkpoint(true);
+			DrainedMark.clear(this.log.path());
+			if (!this.queues.hasBacklog() && this.log.segments().values().stream().anyMatch(this.log::keeps)) {
+				DrainedMark.set(this.log.path(), this.log.segments().lastKey());
+			}
+		}
+		catch (IOException ex) {
+			throw this.directory.explain("written", ex);
+		}
 	}
 
 	/**

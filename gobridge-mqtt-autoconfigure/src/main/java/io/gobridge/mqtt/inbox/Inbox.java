@@ -22,6 +22,7 @@ import io.gobridge.mqtt.inbox.log.InboxHealth;
 import io.gobridge.mqtt.inbox.log.InboxLog;
 import io.gobridge.mqtt.inbox.log.LogRecovery;
 import io.gobridge.mqtt.inbox.log.OwnerTable;
+import io.gobridge.mqtt.inbox.log.ScrubRound;
 import io.gobridge.mqtt.inbox.log.Segment;
 import io.gobridge.mqtt.inbox.log.SegmentRewriter;
 import io.gobridge.mqtt.inbox.queue.BacklogOperator;
@@ -52,6 +53,7 @@ import io.gobridge.mqtt.runtime.Overdraft;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.store.ReadErrors;
+import io.gobridge.mqtt.store.Scrubbing;
 import io.gobridge.mqtt.store.SharedVolume;
 import io.gobridge.mqtt.store.StoreDirectory;
 import org.jspecify.annotations.Nullable;
@@ -189,6 +191,13 @@ public final class Inbox {
 	private boolean busy;
 
 	private boolean reserveDue;
+
+	/** Begins the next round of scrubbing, if one is scheduled. */
+	private SessionLoop.@Nullable Cancellable scrubTimer;
+
+	private @Nullable ScrubRound<InboxQueue> scrubRound;
+
+	private Duration scrubDelay = Scrubbing.FIRST_DELAY;
 
 	/** Whether a {@link DrainedMark} may be left from the last stop. */
 	private boolean mayBeMarked;
@@ -559,6 +568,9 @@ public final class Inbox {
 			holdReserve();
 		}
 		finally {
+			if (this.scrubTimer != null) {
+				this.scrubTimer.cancel();
+			}
 			this.memory.close();
 			this.scanner.close();
 			this.appender.close();
@@ -835,6 +847,7 @@ public final class Inbox {
 		}
 		this.replays.follow();
 		attempt(MAINTAINED, this::checkpoint);
+		scrub();
 		this.sparse = SegmentRewriter.chooseSparse(this.log);
 		// Clear the reported failures of work that is no longer needed, and so will not
 		// be retried.
@@ -858,6 +871,26 @@ public final class Inbox {
 		if (this.health.isTroubled() || !this.appender.isEmpty() || this.queues.hasBacklog()
 				|| this.log.hasLargeActiveSegment()) {
 			setTimer();
+		}
+	}
+
+	/**
+	 * Schedules or continues a round of scrubbing. It takes one segment after each
+	 * checkpoint, so that new messages are stored in between.
+	 */
+	private void scrub() {
+		if (this.scrubRound != null && this.scrubRound.hasNext()) {
+			attempt(COMPACTED, this.scrubRound::advance);
+			rewritten();
+			setTimer();
+		}
+		else if (this.scrubTimer == null && !this.log.stale().unscrubbed().isEmpty()) {
+			this.scrubTimer = this.loop.schedule(() -> run(() -> {
+				this.scrubTimer = null;
+				this.scrubDelay = Scrubbing.INTERVAL;
+				this.scrubRound = new ScrubRound<>(this.log);
+				setTimer();
+			}), this.scrubDelay);
 		}
 	}
 
@@ -905,6 +938,8 @@ public final class Inbox {
 			return false;
 		}
 		setTimer();
+		// Any segment may have discarded messages, or handled ones that are to be erased.
+		this.log.stale().addAll();
 		return attempt(CLEARED, this.operator::discard);
 	}
 

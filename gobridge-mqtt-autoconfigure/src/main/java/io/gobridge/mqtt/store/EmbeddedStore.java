@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.Mutex;
+import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,12 @@ import org.jspecify.annotations.Nullable;
  * unknown format or in use is never changed.
  */
 public final class EmbeddedStore implements AutoCloseable {
+
+	/**
+	 * The table of dead letters. After a removal from it, the file is
+	 * {@linkplain Scrubbing scrubbed}.
+	 */
+	public static final String DEAD_LETTERS = "dead-letter";
 
 	private final Path directory;
 
@@ -59,9 +66,13 @@ public final class EmbeddedStore implements AutoCloseable {
 	 * @param keys the prefix of the session's property keys, for messages
 	 */
 	public EmbeddedStore(Path directory, String keys) {
+		this(directory, keys, SessionClock.SYSTEM);
+	}
+
+	EmbeddedStore(Path directory, String keys, SessionClock clock) {
 		this.directory = directory.toAbsolutePath().normalize();
 		this.failures = new StoreFailures(this.directory, keys);
-		this.worker = new StoreWorker(this.failures);
+		this.worker = new StoreWorker(this.failures, clock);
 		this.view = false;
 	}
 

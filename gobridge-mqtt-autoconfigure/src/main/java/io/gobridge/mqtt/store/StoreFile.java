@@ -6,10 +6,13 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 
+import io.gobridge.mqtt.runtime.Closeables;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +30,7 @@ final class StoreFile {
 
 	private static final Logger logger = LoggerFactory.getLogger(StoreFile.class);
 
-	private static final int COPY_BATCH = 4 << 20;
+	private static final int COPY_STEP = 1 << 20;
 
 	private final StoreFailures failures;
 
@@ -47,6 +50,13 @@ final class StoreFile {
 	private long sequence;
 
 	private boolean markedOpen;
+
+	/** The file that a compaction is writing. */
+	private @Nullable StoreFile copy;
+
+	private @Nullable CompactionRoom room;
+
+	private final Deque<Key> uncopied = new ArrayDeque<>();
 
 	private StoreFile(StoreFailures failures, FileChannel channel) throws IOException {
 		StorePreamble.Identity identity = StorePreamble.read(channel, StorePreamble.STORE, NAME, failures);
@@ -90,7 +100,10 @@ final class StoreFile {
 	}
 
 	private static StoreFile read(Path file, StoreFailures failures) throws IOException {
-		FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
+		return read(FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE), failures);
+	}
+
+	private static StoreFile read(FileChannel channel, StoreFailures failures) throws IOException {
 		try {
 			return new StoreFile(failures, channel);
 		}
@@ -122,6 +135,9 @@ final class StoreFile {
 			StoreIndex.Slot slot = (value != null) ? StoreIndex.Slot.inMemory(value, checksum) : null;
 			this.index.set(change.table(), change.key(), slot);
 			add(change.table(), change.key(), value, slot, checksum);
+			if (this.copy != null) {
+				this.copy.add(change.table(), change.key(), value, null, checksum);
+			}
 		}
 	}
 
@@ -178,56 +194,76 @@ final class StoreFile {
 	}
 
 	/**
-	 * Copies live data to a new file that replaces this one.
-	 * @return the new file, after which this one is closed; or {@code null} if the volume
-	 * has no room for the copy
+	 * Begins to copy the live data to a new file, in place of any unfinished copy. This
+	 * file stays usable, and its changes go to the copy too.
+	 * @return {@code false} if the volume has no room for the copy
 	 */
-	@Nullable StoreFile compact(Path directory) throws IOException {
-		try (CompactionRoom room = CompactionRoom.borrow(directory, NEW_NAME, this.index.liveBytes())) {
-			return (room != null) ? replaceWithCopy(directory) : null;
+	boolean beginCopy() throws IOException {
+		dropCopy();
+		this.room = CompactionRoom.borrow(this.failures.directory(), NEW_NAME, this.index.liveBytes());
+		if (this.room == null) {
+			return false;
 		}
-	}
-
-	private StoreFile replaceWithCopy(Path directory) throws IOException {
-		Path target = directory.resolve(NEW_NAME);
+		Path target = this.failures.directory().resolve(NEW_NAME);
 		StoreIo.deleteQuietly(target);
-		try (FileChannel channel = create(target)) {
-			StoreFile copy = new StoreFile(this.failures, channel);
-			copy.copyFrom(this.index);
-			channel.force(true);
-		}
-		catch (IOException | RuntimeException ex) {
-			StoreIo.deleteQuietly(target);
-			throw ex;
-		}
-		// Closed first, since some operating systems do not replace an open file.
-		this.channel.close();
-		StoreIo.rename(target, directory.resolve(NAME));
-		return read(directory.resolve(NAME), this.failures);
+		this.copy = read(create(target), this.failures);
+		this.index.tables()
+			.forEach((name, table) -> table.keySet().forEach((key) -> this.uncopied.add(new Key(name, key))));
+		return true;
 	}
 
-	private void copyFrom(StoreIndex source) throws IOException {
-		long copied = 0;
-		for (Map.Entry<String, ? extends Map<String, StoreIndex.Slot>> table : source.tables().entrySet()) {
-			for (Map.Entry<String, StoreIndex.Slot> entry : table.getValue().entrySet()) {
-				StoreIndex.Slot slot = entry.getValue();
-				add(table.getKey(), entry.getKey(), source.read(slot), null, slot.checksum());
-				copied += slot.length() + 64;
-				if (copied >= COPY_BATCH) {
-					append();
-					copied = 0;
-				}
+	boolean isCopying() {
+		return this.copy != null;
+	}
+
+	/**
+	 * Copies a part of the data, and syncs it so that the last step is short too.
+	 * @return this file; or after the last step the copy, which has replaced it
+	 */
+	StoreFile continueCopy() throws IOException {
+		StoreFile target = Objects.requireNonNull(this.copy);
+		for (long copied = 0; copied < COPY_STEP && !this.uncopied.isEmpty(); copied += 64) {
+			Key next = this.uncopied.removeFirst();
+			StoreIndex.Slot slot = this.index.table(next.table()).get(next.key());
+			if (slot != null) {
+				target.add(next.table(), next.key(), this.index.read(slot), null, slot.checksum());
+				copied += slot.length();
 			}
 		}
-		if (!this.pending.isEmpty()) {
-			append();
+		if (!target.pending.isEmpty()) {
+			target.append();
 		}
+		target.channel.force(true);
+		if (!this.uncopied.isEmpty()) {
+			return this;
+		}
+		// Closed first, since some operating systems do not replace an open file.
+		target.channel.close();
+		this.channel.close();
+		Path file = this.failures.directory().resolve(NAME);
+		StoreIo.rename(file.resolveSibling(NEW_NAME), file);
+		dropCopy();
+		return read(file, this.failures);
+	}
+
+	void dropCopy() {
+		if (this.copy != null) {
+			Closeables.closeQuietly(this.copy.channel);
+			this.copy = null;
+		}
+		if (this.room != null) {
+			StoreIo.deleteQuietly(this.failures.directory().resolve(NEW_NAME));
+			this.room.close();
+			this.room = null;
+		}
+		this.uncopied.clear();
 	}
 
 	/**
 	 * Closes the file and marks it as complete.
 	 */
 	void close() throws IOException {
+		dropCopy();
 		try (FileChannel closing = this.channel) {
 			if (this.pending.isEmpty()) {
 				StorePreamble.markClosed(closing, this.length);
@@ -241,12 +277,16 @@ final class StoreFile {
 	 * If not, the next start treats it like the remains of a crash.
 	 */
 	void abandon() {
+		dropCopy();
 		try (FileChannel closing = this.channel) {
 			closing.truncate(this.committed);
 		}
 		catch (IOException ex) {
 			logger.debug("The store {} could not be closed properly", this.failures.directory(), ex);
 		}
+	}
+
+	private record Key(String table, String key) {
 	}
 
 	/**

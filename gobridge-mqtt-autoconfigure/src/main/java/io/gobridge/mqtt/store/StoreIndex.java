@@ -22,6 +22,8 @@ final class StoreIndex {
 
 	private long liveBytes;
 
+	private boolean needsScrubbing;
+
 	StoreIndex(ValueReader reader) {
 		this.reader = reader;
 	}
@@ -49,7 +51,16 @@ final class StoreIndex {
 		}
 		else if (old != null) {
 			this.liveBytes -= cost(table, key) + old.length;
+			this.needsScrubbing |= table.equals(EmbeddedStore.DEAD_LETTERS);
 		}
+	}
+
+	/**
+	 * Whether the file has the bytes of a deleted dead letter. A restart finds that out
+	 * again, since the file has the deletion too.
+	 */
+	boolean needsScrubbing() {
+		return this.needsScrubbing;
 	}
 
 	byte[] read(Slot slot) {

@@ -3,18 +3,21 @@ package io.gobridge.mqtt.store;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.gobridge.mqtt.Runbook;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.Threads;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -72,7 +75,14 @@ final class StoreWorker {
 
 	private long compactAt = COMPACT_FROM;
 
-	StoreWorker(StoreFailures failures) {
+	private final SessionClock clock;
+
+	/** The clock's reading at which the next round of scrubbing is due. */
+	private long scrubAt;
+
+	StoreWorker(StoreFailures failures, SessionClock clock) {
+		this.clock = clock;
+		this.scrubAt = clock.nanoTime() + Scrubbing.FIRST_DELAY.toNanos();
 		this.directory = failures.directory();
 		this.failures = failures;
 		this.directoryLock = new SharedLock(this.directory);
@@ -189,13 +199,17 @@ final class StoreWorker {
 					aborted = null;
 				}
 				else {
-					group.add(this.requests.take());
-					last = serve(group);
+					Request<?> first = awaitRequest();
+					if (first != null) {
+						group.add(first);
+						last = serve(group);
+					}
 				}
 				group.clear();
 				if (this.keepers.isEmpty() && this.requests.isEmpty()) {
 					closeFile();
 				}
+				scrub();
 				compactIfWorthwhile();
 			}
 			catch (InterruptedException ex) {
@@ -210,6 +224,16 @@ final class StoreWorker {
 			}
 		}
 		closeFile();
+	}
+
+	/** Takes the next request, or returns {@code null} when it is time to scrub. */
+	private @Nullable Request<?> awaitRequest() throws InterruptedException {
+		StoreFile open = this.file;
+		if (open == null || !open.index().needsScrubbing()) {
+			return this.requests.take();
+		}
+		Duration wait = Duration.ofNanos(open.isCopying() ? 0 : this.scrubAt - this.clock.nanoTime());
+		return this.requests.poll(this.clock.realTime(wait).toNanos(), TimeUnit.NANOSECONDS);
 	}
 
 	/**
@@ -344,13 +368,40 @@ final class StoreWorker {
 	}
 
 	/**
+	 * Takes a step of the compaction that removes deleted dead letters, if that is due.
+	 * Operations are served between the steps. If it fails or lacks room, the next round
+	 * tries again.
+	 */
+	private void scrub() {
+		StoreFile open = this.file;
+		if (open == null || !open.index().needsScrubbing()
+				|| (!open.isCopying() && this.clock.nanoTime() - this.scrubAt < 0)) {
+			return;
+		}
+		this.scrubAt = this.clock.nanoTime() + Scrubbing.INTERVAL.toNanos();
+		try {
+			if (isGone()) {
+				open.dropCopy();
+			}
+			else if (open.isCopying() || open.beginCopy()) {
+				this.file = open.continueCopy();
+			}
+		}
+		catch (IOException | RuntimeException | Error ex) {
+			logger.warn("The store {} could not be compacted, and still has the bytes of deleted dead letters. "
+					+ "Check its disk", this.directory, ex);
+			abandonFile();
+		}
+	}
+
+	/**
 	 * Compacts the file when most of it is garbage. If the compaction fails, the store
 	 * continues to work.
 	 */
 	private void compactIfWorthwhile() {
 		StoreFile open = this.file;
 		if (open == null || open.length() < this.compactAt || open.length() < 2 * open.index().liveBytes()
-				|| isGone()) {
+				|| open.isCopying() || isGone()) {
 			return;
 		}
 		try {
@@ -372,12 +423,14 @@ final class StoreWorker {
 	}
 
 	private boolean compact(StoreFile open) throws IOException {
-		StoreFile compacted = open.compact(this.directory);
-		if (compacted != null) {
-			this.file = compacted;
-			this.compactAt = COMPACT_FROM;
+		if (!open.beginCopy()) {
+			return false;
 		}
-		return compacted != null;
+		while (open.isCopying()) {
+			this.file = open.continueCopy();
+		}
+		this.compactAt = COMPACT_FROM;
+		return true;
 	}
 
 	private StoreException noRoomForCopy(StoreFile open) {

@@ -35,8 +35,8 @@ class SystemClockTests {
 						"SharedConnections", "ApplicationPools", "JdbcFailures", "AbandonedStatements",
 						"StatementDeadline",
 						// Defaults and stand-ins for work outside a running session.
-						"Rehearsal", "ClosedInbox", "Lease", "Losses", "MessageKeys", "JdbcRecordStore",
-						"JdbcRetryStore");
+						"Rehearsal", "ClosedInbox", "EmbeddedStore", "Lease", "Losses", "MessageKeys",
+						"JdbcRecordStore", "JdbcRetryStore");
 		}
 	}
 

@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.inbox;
 
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -210,6 +212,30 @@ class InboxRowsTests {
 		assertThat(inbox.inbox.journal().precedesCrash(inbox.reader("route").poll())).isTrue();
 		assertThat(inbox.inbox.journal().precedesCrash(inbox.reader("route").poll())).isFalse();
 		inbox.close();
+	}
+
+	@Test
+	void aDeadLetterLeavesTheRowsAfterATakeoverAndTheBacklogStays() {
+		SteppedInbox first = lead("route", "slow");
+		first.appendAll(0, 1, 10, "route");
+		first.appendAll(1, 11, 100, "slow");
+		InboxEntry givenUp = first.reader("route").poll();
+		givenUp.leaveOutOfReplays();
+		first.reader("route").settle(givenUp);
+		first.close();
+		StoredInbox.Tenure tenure = this.rows.takeOver();
+		SteppedInbox next = new SteppedInbox(tenure.directory(), 1 << 30, "route", "slow");
+		assertThat(texts()).anyMatch((row) -> row.contains("<0>x"));
+		next.advance(Duration.ofHours(1));
+		tenure.writeBack();
+		tenure.deleteUnneeded();
+		assertThat(texts()).noneMatch((row) -> row.contains("<0>x"));
+		assertThat(next.drain("slow")).hasSize(10);
+	}
+
+	private List<String> texts() {
+		return this.rows.sql.query("SELECT CONTENT" + OF_INBOX,
+				(row, number) -> new String(row.getBytes(1), StandardCharsets.ISO_8859_1), this.rows.id());
 	}
 
 	private SteppedInbox lead(String... routes) {

@@ -33,12 +33,6 @@ final class FormerInboxes implements AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(FormerInboxes.class);
 
-	/**
-	 * How many times a starting session polls the leases. The polls last long enough for
-	 * the lease of a killed replica to run out.
-	 */
-	private static final int LOOKS_AT_START = 100;
-
 	private final StoreInventory inventory;
 
 	private final String session;
@@ -146,7 +140,7 @@ final class FormerInboxes implements AutoCloseable {
 			return;
 		}
 		look(this.inventory.databases());
-		for (int look = 0; look < LOOKS_AT_START && !areAbandoned(); look++) {
+		for (int look = 0; look < FormerInbox.LOOKS_FOR_LEASE && !areAbandoned(); look++) {
 			LockSupport.parkNanos(LeaseCandidate.LOOK_INTERVAL.toNanos());
 			look(this.inventory.databases());
 		}

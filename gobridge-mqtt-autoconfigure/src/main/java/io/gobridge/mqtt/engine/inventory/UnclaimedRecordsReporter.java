@@ -98,6 +98,10 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 				watchProvided(inboxes, new RemovedRecords(inventory, store, engines, provided::isBusy)::check);
 			}
 		}
+		LeftInboxScrubber scrubber = new LeftInboxScrubber(inventory, inboxes, () -> this.closed.getCount() == 0,
+				clock);
+		this.watches
+			.add(() -> (inventory.hasProvider() ? inboxes.knowsProvided() : this.started.get()) && scrubber.check());
 	}
 
 	private void watchProvided(LeftInboxCheck inboxes, Runnable check) {

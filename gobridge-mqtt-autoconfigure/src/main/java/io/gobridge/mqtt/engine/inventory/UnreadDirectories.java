@@ -66,19 +66,26 @@ final class UnreadDirectories {
 	}
 
 	/**
-	 * Deletes an inbox. The deletion is registered in {@link #reads}, to prevent a
-	 * concurrent read, which would create the inbox's directory again.
+	 * Deletes an inbox.
 	 * @param first runs under the inbox's lock, before any file is deleted
 	 */
 	void delete(Path inbox, Runnable first) {
-		CompletableFuture<@Nullable UnreadInbox> deletion = new CompletableFuture<>();
+		exclusively(inbox, () -> StoreDirectory.delete(inbox, first));
+	}
+
+	/**
+	 * Changes an inbox. The change is registered in {@link #reads}, so that a returning
+	 * session waits for it, and no concurrent read creates a deleted directory again.
+	 */
+	void exclusively(Path inbox, Runnable change) {
+		CompletableFuture<@Nullable UnreadInbox> done = new CompletableFuture<>();
 		try {
-			Optional.ofNullable(this.reads.put(inbox, deletion)).ifPresent(CompletableFuture::join);
-			StoreDirectory.delete(inbox, first);
+			Optional.ofNullable(this.reads.put(inbox, done)).ifPresent(CompletableFuture::join);
+			change.run();
 		}
 		finally {
-			this.reads.remove(inbox, deletion);
-			deletion.complete(null);
+			this.reads.remove(inbox, done);
+			done.complete(null);
 		}
 	}
 
@@ -131,9 +138,14 @@ final class UnreadDirectories {
 	}
 
 	private boolean isUnread(Path inbox) {
+		return !isAwaited() && (sessionOf(inbox) != null || this.alone) && !isRead(inbox);
+	}
+
+	/** Whether an inbox belongs to a provided session that exists now. */
+	boolean isRead(Path inbox) {
 		String session = sessionOf(inbox);
 		SessionEngine engine = (session != null && isHome()) ? this.sessions.find(session) : null;
-		return !isAwaited() && (session != null || this.alone) && (engine == null || !engine.settings().provided());
+		return engine != null && engine.settings().provided();
 	}
 
 	/**

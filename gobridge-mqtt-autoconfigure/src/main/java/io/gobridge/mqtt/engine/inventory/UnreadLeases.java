@@ -3,6 +3,7 @@ package io.gobridge.mqtt.engine.inventory;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -106,6 +107,19 @@ final class UnreadLeases {
 		next.forEach((identity, sighting) -> Optional.ofNullable(sighting.content())
 			.ifPresent((content) -> found.put(identity, content)));
 		return found;
+	}
+
+	/** The inboxes that the latest check has found without a leader. */
+	List<InboxCatalog.Entry> abandoned() {
+		return this.sightings.entrySet()
+			.stream()
+			.filter((seen) -> seen.getValue().content() != null)
+			.map((seen) -> new InboxCatalog.Entry(seen.getKey(), Objects.requireNonNull(seen.getValue().lease())))
+			.toList();
+	}
+
+	InboxCatalog catalog() {
+		return this.database.inboxes();
 	}
 
 	/** Whether the latest check has found no lease to watch. */

@@ -40,6 +40,12 @@ final class CheckpointStore {
 	 */
 	private final boolean[] outdated = new boolean[2];
 
+	/**
+	 * How many bytes of earlier checkpoints each file may have. A shorter checkpoint is
+	 * followed by zeros, since the rest may have the topic filter of an erasure.
+	 */
+	private final int[] used = new int[2];
+
 	private long generation;
 
 	CheckpointStore(StoreDirectory directory) {
@@ -121,7 +127,9 @@ final class CheckpointStore {
 			// Sync the file before relying on it. The previous process may have been
 			// killed before it synced the file.
 			file.force();
-			return file.read(FrameFile.START, file.size());
+			FrameFile.Frame frame = file.read(FrameFile.START, file.size());
+			this.used[index] = (frame != null) ? (int) (file.size() - frame.valuesAt()) + frame.list().length : 0;
+			return frame;
 		}
 	}
 
@@ -137,7 +145,9 @@ final class CheckpointStore {
 			Files.deleteIfExists(temporary);
 		}
 		try (FrameFile file = (salt == null || create) ? FrameFile.create(temporary, FORMAT) : reopen(index, salt)) {
-			file.write(FrameFile.START, this.generation + 1, checkpoint, List.of());
+			byte[] zeros = new byte[create ? 0 : Math.max(0, this.used[index] - checkpoint.length)];
+			file.write(FrameFile.START, this.generation + 1, checkpoint, List.of(zeros));
+			this.used[index] = checkpoint.length;
 			file.force();
 			salt = file.salt();
 		}

@@ -50,6 +50,8 @@ public final class InboxLog<O extends RecordOwner> {
 
 	final InboxSpace space;
 
+	private final StaleSegments<O> stale;
+
 	/**
 	 * Segment files to delete after the next checkpoint. The last checkpoint still lists
 	 * them, so a start would report missing files as damage.
@@ -90,6 +92,7 @@ public final class InboxLog<O extends RecordOwner> {
 		this.space = new InboxSpace(directory, maxSize);
 		this.owners = owners;
 		this.health = health;
+		this.stale = new StaleSegments<>(directory, this.segments);
 	}
 
 	/**
@@ -136,6 +139,10 @@ public final class InboxLog<O extends RecordOwner> {
 	/** The size of all segments. */
 	public long bytes() {
 		return this.bytes;
+	}
+
+	public StaleSegments<O> stale() {
+		return this.stale;
 	}
 
 	public InboxSpace space() {
@@ -386,6 +393,7 @@ public final class InboxLog<O extends RecordOwner> {
 				}
 			});
 		}
+		this.stale.writeMarkers();
 		try {
 			if (this.dirty) {
 				this.checkpoints.write(encode());

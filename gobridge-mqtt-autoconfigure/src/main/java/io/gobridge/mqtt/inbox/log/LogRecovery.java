@@ -114,6 +114,7 @@ public final class LogRecovery<O extends RecordOwner> {
 			this.log.neverUse(Math.max(first, last));
 		}
 		Files.deleteIfExists(this.log.temporary());
+		this.log.stale().readMarkers();
 	}
 
 	private @Nullable Segment<O> open(long first, @Nullable Segment<O> known, boolean newest) throws IOException {

@@ -135,6 +135,9 @@ public final class SegmentRewriter<O extends RecordOwner> {
 						this.handedOut.getOrDefault(owner, Set.of())));
 		}
 		this.log.add(target);
+		if (sources.stream().anyMatch(this.log.stale()::contains)) {
+			this.log.stale().add(target.first);
+		}
 	}
 
 	private void copy(Segment<O> source, Segment<O> target, FrameFile file) throws IOException {

@@ -155,6 +155,8 @@ public final class JournalReplay {
 				queue.pass(record.sequence());
 				if (sequences.contains(record.sequence())) {
 					this.log.finish(queue, record.sequence(), record.size(), record.receivedAt());
+					// The journal does not tell whether it became a dead letter.
+					this.log.stale().add(record.sequence());
 				}
 			}
 		}

@@ -16,6 +16,7 @@ import io.gobridge.mqtt.inbox.log.InboxSpace;
 import io.gobridge.mqtt.inbox.log.OwnerTable;
 import io.gobridge.mqtt.inbox.log.Segment;
 import io.gobridge.mqtt.inbox.log.SegmentRewriter;
+import io.gobridge.mqtt.store.Scrubbing;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +29,8 @@ public final class Retention {
 
 	/**
 	 * A segment is rewritten once its oldest record has outlasted the retention by this
-	 * fraction. Most segments expire as a whole before that.
+	 * fraction, or by {@link Scrubbing#LONGEST_GRACE}. Most segments expire as a whole
+	 * before that.
 	 */
 	private static final int GRACE = 8;
 
@@ -147,7 +149,7 @@ public final class Retention {
 		if (first == null && this.period == 0 && this.queues.orders().running(BacklogOrder.Action.REPLAY).isEmpty()) {
 			dropBefore(OwnerTable.KEEPS_NONE);
 		}
-		long overdue = cutoff - Math.max(SHORTEST_GRACE, this.period / GRACE);
+		long overdue = cutoff - Math.clamp(this.period / GRACE, SHORTEST_GRACE, Scrubbing.LONGEST_GRACE.toMillis());
 		if (first != null && Math.max(first.earliest(), this.kept.expiredBefore) < overdue) {
 			this.kept.expiredBefore = cutoff;
 			rewrite(first);
@@ -271,9 +273,10 @@ public final class Retention {
 	}
 
 	private void dropBefore(long sequence) {
-		segments().stream()
-			.takeWhile((segment) -> segment.first < sequence)
-			.forEach((segment) -> this.kept.gaps.addUntil(segment.latest()));
+		segments().stream().takeWhile((segment) -> segment.first < sequence).forEach((segment) -> {
+			this.kept.gaps.addUntil(segment.latest());
+			this.log.stale().add(segment.first);
+		});
 		this.kept.dropBefore(sequence);
 		this.log.markDirty();
 	}

@@ -121,6 +121,7 @@ public final class SingleRecords {
 		 */
 		public void remove() throws IOException {
 			SingleRecords.this.queues.kept().note(this.record.sequence(), KeptMessages.Fate.LEFT_OUT, this.route);
+			SingleRecords.this.log.stale().add(this.record.sequence());
 			finish();
 			// If the record is still unfinished, it lies beyond its queue's read
 			// position, where finish() has no effect. Rewrite the segment without the

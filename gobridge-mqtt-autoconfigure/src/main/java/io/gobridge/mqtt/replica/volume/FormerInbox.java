@@ -3,6 +3,7 @@ package io.gobridge.mqtt.replica.volume;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 import javax.sql.DataSource;
@@ -29,6 +30,9 @@ public final class FormerInbox implements AutoCloseable {
 	 * lease within that time.
 	 */
 	private static final int LOOKS_FOR_STANDBY = 10;
+
+	/** Enough polls for the lease of a killed replica to run out. */
+	public static final int LOOKS_FOR_LEASE = 100;
 
 	private final LeaseCandidate candidate;
 
@@ -85,6 +89,27 @@ public final class FormerInbox implements AutoCloseable {
 	 * @throws IOException if a replica has the lease, or takes it meanwhile
 	 */
 	public void use(Consumer<Path> work) throws IOException, SQLException {
+		use(work, true);
+	}
+
+	/**
+	 * Waits until the inbox is abandoned, and runs an action that leaves the backlog in
+	 * it. Does nothing if the lease differs from the given row.
+	 * @throws IOException if a replica has the lease, or takes it meanwhile
+	 */
+	public void borrow(LeaseRow seen, Consumer<Path> work) throws IOException, SQLException {
+		for (int look = 0; look < LOOKS_FOR_LEASE && !this.abandoned; look++) {
+			LockSupport.parkNanos(LeaseCandidate.LOOK_INTERVAL.toNanos());
+			look();
+			if (!seen.equals(this.last)) {
+				close();
+				return;
+			}
+		}
+		use(work, false);
+	}
+
+	private void use(Consumer<Path> work, boolean emptied) throws IOException, SQLException {
 		Lease lease = !this.abandoned ? null : this.candidate.take((failure) -> {
 		});
 		close();
@@ -97,7 +122,9 @@ public final class FormerInbox implements AutoCloseable {
 			// Clear the lease's record of the import that was once made into this inbox.
 			// The messages have just been moved out, so replicas that use this inbox
 			// again must repeat that import.
-			volume.recordImport("");
+			if (emptied) {
+				volume.recordImport("");
+			}
 		}
 		catch (StoreException ex) {
 			if (lease.isOver()) {
