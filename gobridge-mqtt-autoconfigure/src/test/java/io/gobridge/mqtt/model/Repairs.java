@@ -93,7 +93,8 @@ final class Repairs {
 	private String targetOf(DeadLetter letter, int number) {
 		String route = letter.metadata().route();
 		List<DeployedHandler> others = this.deployment.subscribers(letter.delivery().topic());
-		if (others.isEmpty() || !Collections.disjoint(this.deployment.lineageOf(route), this.deployment.handlers)) {
+		if (others.isEmpty() || this.deployment.handlers.stream()
+			.anyMatch((handler) -> !Collections.disjoint(handler.lineage, this.deployment.lineageOf(route)))) {
 			return route;
 		}
 		this.rules.mayRepeat(number);

@@ -105,7 +105,8 @@ final class Replays {
 		this.violations.trace("replay for ", handler);
 		this.asked = true;
 		// The handler may inherit a replay, and then gets each message once for both.
-		boolean inherits = control().orders()
+		// So it does if it inherits the backlog of an id that it does not declare.
+		boolean inherits = !handler.formerly.containsAll(handler.earlierIds) || control().orders()
 			.stream()
 			.anyMatch((order) -> order.outcome() == null && !order.route().equals(handler.id)
 					&& !Collections.disjoint(this.deployment.lineageOf(order.route()), handler.lineage));
