@@ -4,9 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.OffsetDateTime;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +14,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -35,7 +32,6 @@ import io.gobridge.mqtt.deadletter.StoredDelivery;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.harness.ChildApplication;
 import io.gobridge.mqtt.harness.RunningApplication;
-import io.gobridge.mqtt.inbox.queue.BacklogOrder;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.publish.PublishOptions;
@@ -48,7 +44,6 @@ import io.gobridge.mqtt.router.inbox.RouteBacklog;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.ds.PGSimpleDataSource;
 
-import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -125,7 +120,7 @@ class Application implements ChildApplication.Answers {
 				case "register" -> context.getBean(Handlers.class).register(words[1]);
 				case "unregister" -> context.getBean(Handlers.class).unregister(words[1]);
 				case "registered" -> "" + context.getBean(Handlers.class).registered.contains(words[1]);
-				case "replay" -> replay(context, words[1], Integer.parseInt(words[2]));
+				case "replay" -> Procedure.ofLast(Integer.parseInt(words[2]), words[1], context).run();
 				case "end" -> {
 					context.close();
 					yield "ended";
@@ -140,34 +135,6 @@ class Application implements ChildApplication.Answers {
 
 	private static @Nullable InboxSnapshot inbox(ConfigurableApplicationContext context) {
 		return context.getBean(SessionEngines.class).all().iterator().next().router().inbox();
-	}
-
-	/** Answers with the replay's number and its count of messages. */
-	private static String replay(ConfigurableApplicationContext context, String route, int seconds) {
-		OffsetDateTime until = OffsetDateTime.now();
-		Function<@Nullable String, WebEndpointResponse<Object>> request = (confirm) -> context
-			.getBean(MqttEndpoint.class)
-			.changeRoute("default", "routes", route, "replay", null, null, null, null, confirm, null, null,
-					until.minusSeconds(seconds), until, null);
-		WebEndpointResponse<Object> answer = request.apply(null);
-		if (answer.getBody() instanceof Map<?, ?> count && count.get("confirm") instanceof String token) {
-			answer = request.apply(token);
-		}
-		if (answer.getStatus() != 202) {
-			return "refused " + answer.getBody();
-		}
-		BacklogOrder order = context.getBean(SessionEngines.class)
-			.all()
-			.iterator()
-			.next()
-			.router()
-			.backlogs()
-			.orders()
-			.stream()
-			.filter((any) -> any.action() == BacklogOrder.Action.REPLAY)
-			.max(Comparator.comparing(BacklogOrder::startedAt))
-			.orElseThrow();
-		return "started " + order.startedAt().toEpochMilli() + " " + order.total();
 	}
 
 	private static long backlog(@Nullable InboxSnapshot inbox) {
@@ -230,6 +197,8 @@ class Application implements ChildApplication.Answers {
 
 		private final Numbers handled;
 
+		private final Rows rows;
+
 		private final Map<Long, Numbers> replayed = new ConcurrentHashMap<>();
 
 		private final MqttRouteRegistry registry;
@@ -243,6 +212,7 @@ class Application implements ChildApplication.Answers {
 		Handlers(Path file, MqttRouteRegistry registry) {
 			this.file = file;
 			this.handled = new Numbers(file);
+			this.rows = new Rows(file);
 			this.registry = registry;
 		}
 
@@ -273,6 +243,7 @@ class Application implements ChildApplication.Answers {
 		}
 
 		private void record(MqttDelivery delivery) {
+			this.rows.add(new Rows.Row(number(delivery), delivery.receivedAt().toEpochMilli()));
 			long replay = StoredDelivery.of(delivery).replay();
 			if (replay == 0) {
 				this.handled.add(number(delivery));

@@ -140,6 +140,9 @@ class ChaosTests {
 		Random random = new Random(SEED);
 		try (World world = new World(this.folder, BROKER, PROTOCOL, RATE, url, mode)) {
 			world.start();
+			if (mode == Mode.PRESET) {
+				world.repairWithoutFaults();
+			}
 			Faults faults = new Faults(world, random, FAULTS, this.folder.resolve("store"), database);
 			long end = System.nanoTime() + (long) (MINUTES * TimeUnit.MINUTES.toNanos(1));
 			int injected = 0;
@@ -156,7 +159,6 @@ class ChaosTests {
 				world.awaitSettled(count + " faults");
 				injected += count;
 				assertThat(world.reportedDrops()).isEmpty();
-				assertThat(world.faultyReplays()).isEmpty();
 				assertThat(world.application().ask("dead-publishes")).as("durable publishes among the dead letters")
 					.isEmpty();
 				assertThat(world.application().ask("publish")).as("publishes after the faults")

@@ -111,9 +111,9 @@ final class Faults {
 		this.world.tap.slow(0, Duration.ZERO);
 	}
 
-	/** Replays a route whose handler never fails. Later faults may hit the replay. */
+	/** Repairs a route that makes no dead letters. Later faults may hit the replay. */
 	private void replay() {
-		this.world.replay(List.of(Kind.PLAIN, Kind.BATCH, Kind.ASYNC).get(this.random.nextInt(3)),
+		this.world.replay(List.of(Kind.PLAIN, Kind.BATCH, Kind.ASYNC, Kind.LATER).get(this.random.nextInt(4)),
 				2 + this.random.nextInt(9));
 	}
 

@@ -18,7 +18,6 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.Runbook;
@@ -40,8 +39,6 @@ import org.jspecify.annotations.Nullable;
 public final class World implements AutoCloseable {
 
 	private static final Path FAKETIME = Path.of("/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1");
-
-	private static final Pattern UNREPLAYED = Pattern.compile("(\\d+) messages were left out");
 
 	static final int KEEP_ALIVE_SECONDS = 3;
 
@@ -85,8 +82,7 @@ public final class World implements AutoCloseable {
 	 */
 	private final Map<Integer, Boolean> exactlyOnce = new HashMap<>();
 
-	/** The confirmed replays that are not checked yet. */
-	private final List<Replay> replays = new ArrayList<>();
+	private final Replays replays;
 
 	private @Nullable ChildProcess application;
 
@@ -94,13 +90,11 @@ public final class World implements AutoCloseable {
 
 	private int guests;
 
-	/** How many messages all checked replays have left out. */
-	private int unreplayed;
-
 	World(Path folder, BrokerKind kind, String protocol, int rate, @Nullable String database, Mode mode) {
 		this.mode = mode;
 		this.inbox = mode != Mode.BROKER;
 		this.folder = folder;
+		this.replays = new Replays(folder.resolve("handled"));
 		this.database = database;
 		this.kind = kind;
 		this.protocol = protocol;
@@ -285,42 +279,20 @@ public final class World implements AutoCloseable {
 		application().ask("loud");
 	}
 
-	/** Replays the last seconds to a route. A fault may make the application refuse. */
+	/** Repairs the last seconds of a route. A fault may make the application refuse. */
 	void replay(Kind route, int seconds) {
 		String answer = application().ask("replay " + route.name().toLowerCase(Locale.ROOT) + " " + seconds);
 		log("replay of " + route + ": " + answer);
-		String[] words = answer.split(" ");
-		if (words[0].equals("started")) {
-			this.replays.add(new Replay(route, Long.parseLong(words[1]), Integer.parseInt(words[2])));
-		}
+		this.replays.add(route, answer);
 	}
 
-	/**
-	 * Describes each replay since the last call that gave its route too few messages, or
-	 * another route's. Call it when everything has settled.
-	 */
-	List<String> faultyReplays() {
-		List<String> faulty = new ArrayList<>();
-		for (Replay replay : this.replays) {
-			List<Integer> numbers = Numbers.read(Application.replayed(this.folder.resolve("handled"), replay.number));
-			this.unreplayed += Math.max(0, replay.total - numbers.size());
-			if (numbers.size() < replay.total && this.unreplayed > reportedAsUnreplayed()) {
-				faulty.add(replay + " delivered only " + numbers.size());
-			}
-			if (numbers.stream().anyMatch((number) -> number < 0 || Kind.of(number) != replay.route)) {
-				faulty.add(replay + " delivered messages of another route");
-			}
-		}
-		this.replays.clear();
-		return faulty;
-	}
-
-	/** A replay may give up messages for the room of new ones, if it says how many. */
-	private int reportedAsUnreplayed() {
-		return loggedLines().stream()
-			.flatMap((line) -> UNREPLAYED.matcher(line).results())
-			.mapToInt((match) -> Integer.parseInt(match.group(1)))
-			.sum();
+	/** Faults may stop every later repair, but one without faults must work. */
+	void repairWithoutFaults() {
+		flow();
+		await("the start", () -> {
+			replay(Kind.PLAIN, 10);
+			return this.replays.hasDeletedRows() ? "" : "No repair has deleted a row";
+		});
 	}
 
 	/**
@@ -431,7 +403,7 @@ public final class World implements AutoCloseable {
 		if (open.isEmpty() && !application().ask("backlog").equals("0")) {
 			open = "The inbox is not empty";
 		}
-		return open;
+		return open.isEmpty() ? this.replays.problems() : open;
 	}
 
 	/** What was promised, and is neither handled nor kept. */
@@ -531,10 +503,10 @@ public final class World implements AutoCloseable {
 		int sent = this.traffic.promised.size();
 		int stored = Numbers.read(this.folder.resolve("stored")).size();
 		return ("%d sent, %d handled, %d kept as dead letters, %d lost, %d handled twice, %d overtaken at the broker; "
-				+ "%d published, %d received twice")
+				+ "%d published, %d received twice; %s")
 			.formatted(sent, sent - unhandled.size(), unhandled.size() - lost, lost,
 					handled.size() - new HashSet<>(handled).size(), verdict().overtaken(), stored,
-					this.traffic.received().size() - arrived().size());
+					this.traffic.received().size() - arrived().size(), this.replays);
 	}
 
 	@Override
@@ -549,9 +521,6 @@ public final class World implements AutoCloseable {
 		if (this.disk) {
 			Commands.run("umount", store().toString());
 		}
-	}
-
-	private record Replay(Kind route, long number, int total) {
 	}
 
 }

@@ -2,7 +2,6 @@ package io.gobridge.mqtt.chaos.replicated;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,7 +23,7 @@ import io.gobridge.mqtt.chaos.replicated.History.Span;
  * In a round, fifty devices publish 100 messages a second, with bursts of 1,500. Each
  * handler inserts a row and publishes durably, and the replicas also publish outside
  * their handlers. {@link Step} lists the faults. Afterwards, these rules must hold. This
- * class checks all but rule 7.
+ * class checks all but rule 7, and the last sentence of rule 11.
  * <ol>
  * <li>Every message that the broker confirmed is a row or a dead letter. With {@code
  * deduplicateBy} it is one row, and each device's rows are in the order of delivery.</li>
@@ -48,6 +47,11 @@ import io.gobridge.mqtt.chaos.replicated.History.Span;
  * each device and before newer messages. With {@code deduplicateBy} each is one row for
  * each replay. No replay delivers anything else, and its rows do not count for rule
  * 1.</li>
+ * <li>After the manual's procedure for a replay has deleted a range's rows, every message
+ * that the route has ever handled in the range has a row or a dead letter. With {@code
+ * deduplicateBy} it is one row. In a round with a retention, the procedure deletes rows
+ * at least once.</li>
+ * <li>No replay brings back a message that was erased before it.</li>
  * </ol>
  * <p>
  * An excuse is derived from the faults, never from the application's reports. Rule 4
@@ -79,6 +83,7 @@ final class Checker {
 		checker.verdict.reject(8, "durable publishes among the dead letters", history.deadPublishes());
 		checker.checkLatePublishes();
 		new ReplayCheck(history, checker.limits, checker.verdict).check();
+		new RepairCheck(history, checker.limits, checker.verdict).check();
 		return checker.verdict;
 	}
 
@@ -110,6 +115,7 @@ final class Checker {
 		Set<Integer> missing = new TreeSet<>(this.history.confirmed());
 		this.history.deadLetters().values().forEach(missing::remove);
 		this.history.ordinaryRows().forEach((row) -> missing.remove(Math.abs(row.number())));
+		missing.removeIf((number) -> this.history.erasuresOf(number).findAny().isPresent());
 		this.verdict.reject(1, "missing messages",
 				missing.stream().filter((number) -> !this.verdict.accept(this.limits.ofMissing(number))).toList());
 		if (this.history.setup().deduplicate()) {
@@ -119,13 +125,16 @@ final class Checker {
 	}
 
 	private void checkRows() {
-		Set<Integer> seen = new HashSet<>();
+		Map<Integer, Row> seen = new HashMap<>();
 		List<Integer> doubled = new ArrayList<>();
 		List<String> disorder = new ArrayList<>();
 		Map<Integer, Row> latest = new HashMap<>();
 		for (Row row : this.history.ordinaryRows()) {
-			if (row.number() != 0 && !seen.add(row.number())) {
-				doubled.add(row.number());
+			Row earlier = seen.put(row.number(), row);
+			if (row.number() != 0 && earlier != null) {
+				if (!isReplayBetween(earlier, row)) {
+					doubled.add(row.number());
+				}
 			}
 			else if (row.number() > 0) {
 				Row before = latest.put(Setup.device(row.number()), row);
@@ -137,6 +146,17 @@ final class Checker {
 		}
 		this.verdict.reject(1, "doubled rows", doubled);
 		this.verdict.reject(1, "rows out of order", disorder);
+	}
+
+	/**
+	 * A replay gives new keys to the messages of its range that are in the backlog again,
+	 * since it may have been asked for in order to delete their rows.
+	 */
+	private boolean isReplayBetween(Row earlier, Row row) {
+		return this.history.replays()
+			.stream()
+			.anyMatch((replay) -> replay.selects(row, this.history.setup()) && replay.time().from() <= row.calledAt()
+					&& (!replay.confirmed() || earlier.calledAt() <= replay.time().to()));
 	}
 
 	private void checkPublishes() {

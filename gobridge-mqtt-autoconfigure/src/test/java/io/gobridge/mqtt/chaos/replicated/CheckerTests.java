@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.chaos.replicated.History.CaughtUp;
 import io.gobridge.mqtt.chaos.replicated.History.Delivery;
@@ -73,6 +74,10 @@ class CheckerTests {
 
 	private final List<Replay> replays = new ArrayList<>();
 
+	private final List<Repair> repairs = new ArrayList<>();
+
+	private final List<Erasure> erasures = new ArrayList<>();
+
 	private final List<String> unhealthy = new ArrayList<>();
 
 	private final List<String> deadPublishes = new ArrayList<>();
@@ -110,8 +115,8 @@ class CheckerTests {
 						this.warnings, LATE_PUBLISHES),
 						new Replica("standby", "standby", life, this.standbyHindered, this.guestStarts, Set.of(), 0,
 								this.losses, List.of(), this.standbyPublishes)),
-				this.failovers, this.leases, this.requests, this.replays, this.unhealthy, this.deadPublishes,
-				CAUGHT_UP));
+				this.failovers, this.leases, this.requests, this.replays, this.repairs, this.erasures, this.unhealthy,
+				this.deadPublishes, CAUGHT_UP));
 	}
 
 	private void assertRejected(String violation) {
@@ -142,6 +147,25 @@ class CheckerTests {
 				addReplayed(number, "default");
 			}
 		}
+	}
+
+	/** Counts the ordinary rows that the replay selects as deleted. */
+	private void repair() {
+		replay();
+		Replay replay = this.replays.getFirst();
+		this.repairs.add(new Repair(replay, new Span(25_005, 25_095),
+				this.rows.stream()
+					.filter((row) -> replay.selects(row, SETUP) && row.isOrdinary() && row.calledAt() < REPLAY)
+					.map(Row::token)
+					.collect(Collectors.toCollection(HashSet::new))));
+	}
+
+	/** Adds a row that has come from the backlog or a redrive. */
+	private void addOrdinary(int number, long calledAt) {
+		int position = (int) this.rows.stream().filter((other) -> other.calledAt() <= calledAt).count();
+		this.rows.add(position, new Row(number, "out/" + number, "o" + number + "-" + calledAt, "leader", calledAt,
+				SETUP.session(number), Math.abs(number) * 100L, 0));
+		publishInOrder();
 	}
 
 	/** Adds a row of the replay, before the rows that follow the replay. */
@@ -407,15 +431,57 @@ class CheckerTests {
 	}
 
 	@Test
-	void aTakeoverBeforeAReplayExcusesOnlyTheLastMessagesOfTheLease() {
-		replay();
+	void aMessageThatATakeoverHasPutBackNeedsANewRowFromTheBacklog() {
+		repair();
 		lease(19_000, 1, 76, "leader");
 		lease(21_000, 2, 0, "standby");
 		this.rows.remove(replayed(200));
+		assertThat(check().violations()).hasSize(2)
+			.anyMatch((violation) -> violation.startsWith("Rule 10, messages missing from a replay: 1"))
+			.anyMatch((violation) -> violation.startsWith("Rule 11, messages without a row after a repair: 1"));
+		addOrdinary(200, 25_099);
 		assertThat(check().violations()).isEmpty();
-		assertThat(check().excuses()).isEqualTo(Map.of(Excuse.HANDLED_MESSAGE_IN_BACKLOG, 1));
+		assertThat(check().excuses()).isEmpty();
+	}
+
+	@Test
+	void aRedrivenMessageMustComeBackAfterARepair() {
+		this.requests.add(new Request("redrive", "letter", BAD, new Span(23_000, 23_100), true));
+		this.deadLetters.clear();
+		addOrdinary(-BAD, 23_050);
+		this.replays.add(new Replay("guest", 21_100, 21_101, null, new Span(25_010, 25_090), true));
+		this.repairs.add(new Repair(this.replays.getFirst(), new Span(25_005, 25_095), Set.of("o-211-23050")));
+		assertRejected("Rule 11, messages without a row after a repair: 1, such as [211]");
+		this.rows.add(new Row(-BAD, "out/redrive", "again", "leader", REPLAY + 1, "guest", 21_100, REPLAY));
+		publishInOrder();
+		assertThat(check().violations()).isEmpty();
+	}
+
+	@Test
+	void aRowThatARepairDoubledIsRejectedUnlessAnotherReplayFollowed() {
+		repair();
+		addOrdinary(200, 25_099);
+		assertRejected("Rule 11, doubled rows after a repair: 1");
+		this.replays.add(new Replay("default", 20_000, 20_001, null, new Span(25_096, 25_098), false));
+		assertThat(check().violations()).isEmpty();
+	}
+
+	@Test
+	void anErasedMessageNeedsNoRowAndMustNotComeBack() {
+		replay();
+		this.erasures.add(new Erasure(SETUP.topic(200), 20_001, new Span(24_000, 24_100), true));
+		loseRow(100);
+		assertRejected("Rule 12, erased messages that came back: 2");
+		this.rows.removeAll(List.of(replayed(150), replayed(200)));
+		assertThat(check().violations()).isEmpty();
+	}
+
+	@Test
+	void aRepairMustNotDeleteTheRowOfAMessageThatWasErasedBefore() {
+		repair();
+		this.erasures.add(new Erasure(SETUP.topic(150), 15_001, new Span(24_000, 24_100), true));
 		this.rows.remove(replayed(150));
-		assertRejected("Rule 10, messages missing from a replay: 1");
+		assertRejected("Rule 11, messages without a row after a repair: 1");
 	}
 
 	@Test

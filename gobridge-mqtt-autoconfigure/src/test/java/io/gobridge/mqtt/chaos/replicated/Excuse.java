@@ -46,13 +46,6 @@ enum Excuse {
 	 * A database failover has undone an operator's request (replicas.md). Counted in
 	 * requests.
 	 */
-	REQUEST_COMMIT_LOST,
-
-	/**
-	 * A replay left out a message that was handled just before a lease ended. Such a
-	 * message can be in the backlog again (delivery.md), where a replay ends. Counted in
-	 * messages.
-	 */
-	HANDLED_MESSAGE_IN_BACKLOG
+	REQUEST_COMMIT_LOST
 
 }

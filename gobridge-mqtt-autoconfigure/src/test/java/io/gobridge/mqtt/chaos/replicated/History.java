@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.broker.Noise;
 import io.gobridge.mqtt.broker.PacketType;
@@ -27,12 +28,20 @@ import io.gobridge.mqtt.broker.TcpTap;
  */
 record History(Setup setup, Set<Integer> confirmed, Map<Integer, Delivery> deliveries, List<Row> rows,
 		Map<String, Integer> deadLetters, List<String> received, List<Replica> replicas, List<Failover> failovers,
-		List<LeaseChange> leases, List<Request> requests, List<Replay> replays, List<String> unhealthy,
-		List<String> deadPublishes, CaughtUp caughtUp) {
+		List<LeaseChange> leases, List<Request> requests, List<Replay> replays, List<Repair> repairs,
+		List<Erasure> erasures, List<String> unhealthy, List<String> deadPublishes, CaughtUp caughtUp) {
 
 	/** The rows that no replay has caused. */
 	List<Row> ordinaryRows() {
 		return this.rows.stream().filter(Row::isOrdinary).toList();
+	}
+
+	/** The erasures that may have taken a message. */
+	Stream<Erasure> erasuresOf(int number) {
+		Delivery delivery = this.deliveries.get(number);
+		return this.erasures.stream()
+			.filter((erasure) -> delivery != null && delivery.deliveredAt() <= erasure.until()
+					&& erasure.topic().equals(this.setup.topic(number)));
 	}
 
 	/**
@@ -126,6 +135,11 @@ record History(Setup setup, Set<Integer> confirmed, Map<Integer, Delivery> deliv
 	 */
 	record Row(int number, String topic, String token, String process, long calledAt, String route, long receivedAt,
 			long replay) {
+
+		/** The number of the message, also if it was redriven. */
+		int message() {
+			return Math.abs(this.number);
+		}
 
 		boolean isOrdinary() {
 			return this.replay == 0;
@@ -221,6 +235,13 @@ record History(Setup setup, Set<Integer> confirmed, Map<Integer, Delivery> deliv
 	 * @param confirmed false if the request's outcome is unknown
 	 */
 	record Replay(String route, long from, long until, String topic, Span time, boolean confirmed) {
+
+		boolean selects(Row row, Setup setup) {
+			return row.number() != 0 && this.route.equals(row.route()) && this.route.equals(setup.session(row.number()))
+					&& this.from <= row.receivedAt() && row.receivedAt() < this.until
+					&& (this.topic == null || this.topic.equals(setup.topic(row.number())));
+		}
+
 	}
 
 }

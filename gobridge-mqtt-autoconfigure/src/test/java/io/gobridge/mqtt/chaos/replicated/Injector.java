@@ -1,11 +1,11 @@
 package io.gobridge.mqtt.chaos.replicated;
 
-import io.gobridge.mqtt.application.replicas.EngineVersion;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -14,8 +14,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import io.gobridge.mqtt.application.replicas.EngineVersion;
 import io.gobridge.mqtt.broker.TcpTap.Direction;
 import io.gobridge.mqtt.chaos.World;
 import io.gobridge.mqtt.chaos.replicated.History.Span;
@@ -128,6 +130,7 @@ final class Injector {
 			case EDIT -> replica.order("edit");
 			case GUEST -> replica.order("guest");
 			case REPLAY -> replay(step, replica);
+			case ERASE -> erase(step, replica);
 			case DEPLOY -> {
 				return deploy(replica);
 			}
@@ -252,12 +255,22 @@ final class Injector {
 	private boolean pause(Step step, ReplicaProcess through) {
 		List<String> routes = this.cluster.setup.configuredSessions();
 		String route = routes.get(this.pauses.getAndIncrement() % routes.size());
+		return whilePaused(route, through, (confirmed) -> last(step.seconds()));
+	}
+
+	/**
+	 * Pauses a route, runs an action and resumes the route, unless another step is
+	 * pausing it.
+	 * @param action is told whether the pause was confirmed
+	 */
+	private boolean whilePaused(String route, ReplicaProcess through, Consumer<Boolean> action) {
 		AtomicBoolean taken = this.pausing.computeIfAbsent(route, (name) -> new AtomicBoolean());
 		if (!taken.compareAndSet(false, true)) {
 			return false;
 		}
-		this.log.accept("pause " + route + " confirmed: " + this.requests.change(through, route, "pause"));
-		last(step.seconds());
+		boolean confirmed = this.requests.change(through, route, "pause");
+		this.log.accept("pause " + route + " confirmed: " + confirmed);
+		action.accept(confirmed);
 		AtomicInteger attempts = new AtomicInteger();
 		Awaitility.await("the resume of " + route)
 			.atMost(Duration.ofMinutes(3))
@@ -279,14 +292,67 @@ final class Injector {
 		String route = setup.configuredSessions().get(index % setup.sessions());
 		long now = System.currentTimeMillis();
 		long range = (long) (step.seconds() * 1000);
-		String topic = (index % 4 != 3) ? null
-				: IntStream.range(0, Setup.DEVICES)
-					.filter((device) -> setup.session(device).equals(route))
-					.mapToObj(setup::topic)
-					.findFirst()
-					.orElseThrow();
-		this.log.accept("replay " + route + ": " + this.requests.replay(through, route, now - range,
-				(index % 4 == 2) ? now - range / 3 : Long.MAX_VALUE, topic));
+		if (index % 2 == 0) {
+			redriveUnchanged(through);
+		}
+		Requests.Count count = this.requests.count(through, route, now - range,
+				(index % 4 == 2) ? now - range / 3 : Long.MAX_VALUE, (index % 4 == 3) ? firstTopicOf(route) : null,
+				this.log);
+		AtomicBoolean deleted = new AtomicBoolean();
+		long pausedAt = System.currentTimeMillis();
+		boolean begun = count != null && count.complete() && whilePaused(route, through,
+				(paused) -> deleted.set(paused && confirmAndDelete(through, count, pausedAt)));
+		if (!deleted.get()) {
+			this.requests.refusedRepairs.incrementAndGet();
+		}
+		if (count != null && !begun) {
+			this.requests.confirm(through, count, this.log);
+		}
+	}
+
+	private boolean confirmAndDelete(ReplicaProcess through, Requests.Count count, long pausedAt) {
+		History.Replay replay = this.requests.confirm(through, count, this.log);
+		if (replay == null) {
+			return false;
+		}
+		Set<String> deleted = Awaitility.await("the rows of " + replay)
+			.atMost(Duration.ofMinutes(3))
+			.pollDelay(Duration.ZERO)
+			.dontCatchUncaughtExceptions()
+			.ignoreExceptionsInstanceOf(DataAccessException.class)
+			.until(this.cluster.application::rows, Objects::nonNull)
+			.stream()
+			.filter((row) -> replay.selects(row, this.cluster.setup))
+			.map(History.Row::token)
+			.collect(Collectors.toSet());
+		this.requests.repairs.add(new Repair(replay, new Span(pausedAt, System.currentTimeMillis()), deleted));
+		this.log.accept(deleted.size() + " rows of " + count.route() + " are deleted");
+		return true;
+	}
+
+	private void erase(Step step, ReplicaProcess through) {
+		// The next replay goes to this route.
+		String route = this.cluster.setup.configuredSessions().get(this.replays.get() % this.cluster.setup.sessions());
+		this.log.accept("erasure of " + firstTopicOf(route) + ": " + this.requests.erase(through, route,
+				firstTopicOf(route), System.currentTimeMillis() - (long) (step.seconds() * 1000)));
+	}
+
+	private String firstTopicOf(String route) {
+		Setup setup = this.cluster.setup;
+		return IntStream.range(0, Setup.DEVICES)
+			.filter((device) -> setup.session(device).equals(route))
+			.mapToObj(setup::topic)
+			.findFirst()
+			.orElseThrow();
+	}
+
+	private void redriveUnchanged(ReplicaProcess through) {
+		try {
+			this.requests.redriveUnchanged(through, this.cluster.inbox.deadLetters(), this.cluster.serving());
+		}
+		catch (DataAccessException ex) {
+			// The database is down, so the repair follows no redrive.
+		}
 	}
 
 	private boolean redrive(ReplicaProcess through) {

@@ -1,7 +1,7 @@
 package io.gobridge.mqtt.chaos.replicated;
 
-import java.util.List;
 import java.util.Objects;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.chaos.replicated.History.Delivery;
@@ -47,11 +47,16 @@ record Limits(History history) {
 	 * @param replay the replay's number, or 0 for the ordinary row
 	 */
 	Excuse ofLostRow(int number, long replay) {
+		return ofLostRow(number, (any) -> any == replay);
+	}
+
+	/** The same for the rows of several replays. */
+	Excuse ofLostRow(int number, LongPredicate replays) {
 		String session = this.history.setup().session(number);
 		for (Failover failover : this.history.failovers()) {
 			if (failover.lostRows()
 				.stream()
-				.anyMatch((row) -> Math.abs(row.number()) == number && row.replay() == replay)) {
+				.anyMatch((row) -> Math.abs(row.number()) == number && replays.test(row.replay()))) {
 				if (!failover.ofInbox()) {
 					return Excuse.APPLICATION_DATABASE_WENT_BACK;
 				}
@@ -174,37 +179,6 @@ record Limits(History history) {
 			}
 		}
 		return null;
-	}
-
-	/**
-	 * Whether the inbox may have counted a row's message as unhandled at the given time.
-	 * A leader stores its progress a little after the handler's commit, so the last
-	 * messages before the end of its lease can be in the backlog again.
-	 */
-	boolean mayBeInBacklog(Row row, long time) {
-		List<LeaseChange> changes = changes(row.route()).filter((change) -> change.at() <= time + LOOKS).toList();
-		LeaseState then = changes.stream()
-			.filter((change) -> change.at() <= row.calledAt())
-			.map(LeaseChange::state)
-			.reduce((earlier, later) -> later)
-			.orElseThrow();
-		Span unstored = new Span(row.calledAt(), time);
-		for (LeaseChange change : changes) {
-			if (change.at() > row.calledAt()) {
-				if (change.state().number() != then.number()) {
-					return true;
-				}
-				if (change.state().renewals() >= then.renewals() + RENEWALS_OF_RECOVERY) {
-					unstored = new Span(row.calledAt(), change.at());
-					break;
-				}
-			}
-		}
-		return this.history.failovers()
-			.stream()
-			.filter(Failover::ofInbox)
-			.map(Failover::lostSeconds)
-			.anyMatch(unstored::overlaps);
 	}
 
 	private Stream<LeaseChange> changes(String session) {

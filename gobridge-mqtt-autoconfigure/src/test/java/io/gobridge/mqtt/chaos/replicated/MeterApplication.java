@@ -79,7 +79,9 @@ class MeterApplication implements ChildApplication.Answers {
 
 	@Override
 	public Object answer(RunningApplication application, String order) {
-		switch (order) {
+		String[] words = order.split(" ");
+		switch (words[0]) {
+			case "mend" -> application.bean(Work.class).mend(Integer.parseInt(words[1]));
 			case "edit" -> daemon(application.bean(EditedRoutes.class)::editRoutes);
 			case "guest" -> daemon(application.bean(EditedRoutes.class)::editGuest);
 			default -> {
@@ -159,6 +161,9 @@ class MeterApplication implements ChildApplication.Answers {
 
 		private final AtomicInteger tokens = new AtomicInteger();
 
+		/** The bad messages that the handler no longer rejects. */
+		private final Set<Integer> mended = ConcurrentHashMap.newKeySet();
+
 		private final JdbcTemplate jdbc;
 
 		private final BeanFactory beans;
@@ -174,6 +179,10 @@ class MeterApplication implements ChildApplication.Answers {
 			this.setup = Setup.parse(environment.getRequiredProperty("setup"));
 		}
 
+		void mend(int number) {
+			this.mended.add(number);
+		}
+
 		void handle(String session, int revision, List<Integer> numbers, List<MqttDelivery> deliveries) {
 			for (int i = 0; i < numbers.size(); i++) {
 				handle(session, revision, numbers.get(i), deliveries.get(i));
@@ -183,13 +192,16 @@ class MeterApplication implements ChildApplication.Answers {
 		void handle(String session, int revision, int number, MqttDelivery delivery) {
 			// The engine of a release may have no replays.
 			long replay = (this.setup.retention() > 0) ? StoredDelivery.of(delivery).replay() : 0;
-			// A replay must leave out dead letters. If it does not, a row shows that.
-			if (this.setup.isBad(number) && replay == 0) {
+			// A replay must leave out waiting dead letters. If it does not, a row shows
+			// that.
+			boolean bad = this.setup.isBad(number);
+			if (bad && replay == 0 && !this.mended.contains(number)) {
 				throw new IllegalArgumentException("A bad reading");
 			}
 			// A redriven dead letter has a negative number. It gets its own topic, since
 			// it is not ordered with its device's other messages.
-			store(session, revision, number, (number < 0) ? "out/redrive" + number : "out/" + Setup.device(number),
+			int stored = bad ? -number : number;
+			store(session, revision, stored, (stored < 0) ? "out/redrive" + stored : "out/" + Setup.device(number),
 					delivery.receivedAt().toEpochMilli(), replay);
 		}
 

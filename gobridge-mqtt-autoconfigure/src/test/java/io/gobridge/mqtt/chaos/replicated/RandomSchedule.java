@@ -95,6 +95,9 @@ final class RandomSchedule {
 		}
 		if (retention > 0) {
 			this.strikes.forEach(this::addReplay);
+			Step replay = this.steps.get(this.steps.size() - 1 - this.replays.nextInt(EPISODES));
+			add(Math.max(0, replay.at() - this.replays.nextDouble(-1, 3)), Action.ERASE, replay.replica(), null,
+					this.replays.nextDouble(2));
 		}
 		return new Schedule(setup, this.steps);
 	}

@@ -69,11 +69,15 @@ final class ReplayCheck {
 	}
 
 	private boolean selects(Replay request, Row row) {
-		Setup setup = this.history.setup();
-		return row.number() > 0 && !setup.isBad(row.number()) && request.route().equals(row.route())
-				&& request.route().equals(setup.session(row.number())) && request.from() <= row.receivedAt()
-				&& row.receivedAt() < request.until()
-				&& (request.topic() == null || request.topic().equals(setup.topic(row.number())));
+		return request.selects(row, this.history.setup())
+				&& (!this.history.setup().isBad(row.message()) || wasRedriven(row));
+	}
+
+	/** Whether the operator had begun to redrive a row's dead letter. */
+	private boolean wasRedriven(Row row) {
+		return this.history.requests()
+			.stream()
+			.anyMatch((request) -> request.number() == row.message() && request.time().from() <= row.calledAt());
 	}
 
 	private long retention() {
@@ -92,7 +96,7 @@ final class ReplayCheck {
 			if (row.isOrdinary() && row.number() > 0 && row.calledAt() > replay) {
 				ordinary.computeIfAbsent(device, (absent) -> new ArrayList<>()).add(row);
 			}
-			else if (row.replay() == replay && isSelected(row) && seen.add(row.number())) {
+			else if (row.replay() == replay && row.number() > 0 && isSelected(row) && seen.add(row.number())) {
 				Row before = latest.put(device, row);
 				if (before != null && isNewer(before, row) && !isExcused(before, row)) {
 					disorder.add(before.number() + " before " + row.number());
@@ -123,7 +127,8 @@ final class ReplayCheck {
 
 	/**
 	 * Checks that a replay has a row for each selected message that was handled before
-	 * the request. An unconfirmed replay must be complete too, once it has a row.
+	 * the request. An unconfirmed replay must be complete too, once it has a row. A
+	 * message that a takeover has put back into the backlog gets its new row from there.
 	 */
 	private void checkComplete(Replay request) {
 		long number = this.requests.keySet()
@@ -137,12 +142,13 @@ final class ReplayCheck {
 		long start = (number < 0) ? request.time().to() : number;
 		Set<Integer> seen = this.history.rows()
 			.stream()
-			.filter((row) -> row.replay() == number)
+			.filter((row) -> row.replay() == number || (row.isOrdinary() && row.calledAt() >= request.time().from()))
 			.map(Row::number)
 			.collect(Collectors.toCollection(HashSet::new));
 		List<Row> missing = this.history.ordinaryRows()
 			.stream()
-			.filter((row) -> selects(request, row) && row.calledAt() < request.time().from()
+			.filter((row) -> row.number() > 0 && selects(request, row) && row.calledAt() < request.time().from()
+					&& this.history.erasuresOf(row.number()).findAny().isEmpty()
 					&& row.receivedAt() >= start - retention() && seen.add(row.number()))
 			.toList();
 		if (!missing.isEmpty() && !wasUndone(request, start)) {
@@ -160,11 +166,9 @@ final class ReplayCheck {
 	}
 
 	private @Nullable Excuse ofMissing(Row row, long replay, long start) {
-		if (this.limits.fatalFailover(row.number()) != null) {
-			return Excuse.LEADER_LOST_IN_FAILOVER;
-		}
-		if (this.limits.mayBeInBacklog(row, start)) {
-			return Excuse.HANDLED_MESSAGE_IN_BACKLOG;
+		Excuse ordinary = this.limits.ofMissing(row.number());
+		if (ordinary != null) {
+			return ordinary;
 		}
 		// A replay whose rows were all lost is known only from those rows.
 		long number = (replay > 0) ? replay

@@ -128,7 +128,7 @@ public final class Round {
 			require(RECOVERY, () -> cluster.serving().stream().anyMatch(cluster::leads) ? List.of()
 					: List.of("the lease names no replica"));
 			traffic.resume();
-			require(RECOVERY, () -> silentDevices(cluster, setup.configuredSessions(), 0));
+			require(RECOVERY, () -> silentDevices(cluster, setup.configuredSessions(), 0, 0));
 			Injector injector = new Injector(cluster, this.laterEngine, this::log);
 			injector.run(this.schedule.steps());
 			log("the faults have ended");
@@ -138,6 +138,9 @@ public final class Round {
 			long healthyAt = System.currentTimeMillis();
 			log("the recovery has ended");
 			awaitRest(cluster, traffic);
+			if (setup.retention() > 0 && unhealthy.isEmpty() && !injector.requests.hasDeletedRows()) {
+				repairAtRest(cluster, traffic, injector);
+			}
 			History.CaughtUp caughtUp = new History.CaughtUp(healthyAt, System.currentTimeMillis());
 			log("the backlog has ended");
 			makeLastPublishes(cluster, caughtUp.drainedAt());
@@ -150,20 +153,37 @@ public final class Round {
 					cluster.replicas.stream().map(ReplicaProcess::history).toList(),
 					injector.failovers.stream().sorted(Comparator.comparing(History.Failover::cutAt)).toList(),
 					List.copyOf(cluster.leaseChanges), List.copyOf(injector.requests.sent),
-					List.copyOf(injector.requests.replays), unhealthy, cluster.inbox.deadPublishes(), caughtUp);
+					List.copyOf(injector.requests.replays), List.copyOf(injector.requests.repairs),
+					List.copyOf(injector.requests.erasures), unhealthy, cluster.inbox.deadPublishes(), caughtUp);
 			Verdict verdict = Checker.check(history);
 			verdict.reject(7, "blocks of writes with too many connections", injector.crowdedBlocks);
+			if (setup.retention() > 0 && !injector.requests.hasDeletedRows()) {
+				verdict.reject(11, "rounds in which no repair has deleted a row", List.of(this.name));
+			}
 			log(this.name + ": " + totals.add(history, injector.injected, traffic.bursts(),
-					cluster.application.revision(), guest, verdict));
+					cluster.application.revision(), injector.requests.refusedRepairs.get(), guest, verdict));
 			if (!verdict.violations().isEmpty()) {
 				write("violations.log", verdict.violations());
 				cluster.packets.write(this.logs.resolve("packets.log"));
 				write("rows.log", history.rows());
+				write("repairs.log", history.repairs());
 				write("leases.log", history.leases());
 				write("received.log", history.received());
 			}
 			return verdict.violations();
 		}
+	}
+
+	/** The faults may have stopped every repair, but one without faults must work. */
+	private void repairAtRest(Cluster cluster, Traffic traffic, Injector injector) {
+		long since = System.currentTimeMillis();
+		traffic.resume();
+		await(RECOVERY, () -> silentDevices(cluster, cluster.setup.configuredSessions(), since, 0));
+		await(RECOVERY, () -> {
+			injector.run(List.of(new Step(0, Step.Action.REPLAY, Role.LEADER, null, 3)));
+			return injector.requests.hasDeletedRows() ? List.of() : List.of("no repair has deleted a row");
+		});
+		awaitRest(cluster, traffic);
 	}
 
 	private List<String> awaitRecovery(Cluster cluster, Requests requests) {
@@ -182,7 +202,8 @@ public final class Round {
 				Guest.bringBack(cluster.application.jdbc());
 				problems.addAll(outdatedGuests(cluster));
 			}
-			return problems.isEmpty() ? silentDevices(cluster, cluster.setup.sessionNames(), ended) : problems;
+			return problems.isEmpty()
+					? silentDevices(cluster, cluster.setup.sessionNames(), ended, requests.erasures.size()) : problems;
 		});
 	}
 
@@ -234,8 +255,10 @@ public final class Round {
 	/**
 	 * Returns a problem unless each device of the sessions has had a row inserted since
 	 * the given time. The row may come from a backlog, but not from a replay.
+	 * @param erased how many devices may be silent, since a long backlog has lost their
+	 * messages to an erasure
 	 */
-	private static List<String> silentDevices(Cluster cluster, List<String> sessions, long since) {
+	private static List<String> silentDevices(Cluster cluster, List<String> sessions, long since, int erased) {
 		long expected = IntStream.range(0, Setup.DEVICES)
 			.mapToObj(cluster.setup::session)
 			.filter(sessions::contains)
@@ -244,7 +267,7 @@ public final class Round {
 			.queryForObject(
 					"select count(distinct topic) from reading where number > 0 and replay = 0 and called_at > ?",
 					Integer.class, since);
-		return (devices == expected) ? List.of() : List.of("only " + devices + " devices have new rows");
+		return (devices >= expected - erased) ? List.of() : List.of("only " + devices + " devices have new rows");
 	}
 
 	/**

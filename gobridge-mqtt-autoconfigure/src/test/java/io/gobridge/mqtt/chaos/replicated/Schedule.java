@@ -28,8 +28,8 @@ record Schedule(Setup setup, List<Step> steps) {
 			Assert.isTrue(step.action() != Step.Action.EDIT || setup.provided(),
 					() -> "'" + step + "' needs provided=true");
 			Assert.isTrue(step.action() != Step.Action.GUEST || setup.guest(), () -> "'" + step + "' needs guest=true");
-			Assert.isTrue(step.action() != Step.Action.REPLAY || setup.retention() > 0,
-					() -> "'" + step + "' needs retention=<seconds>");
+			Assert.isTrue((step.action() != Step.Action.REPLAY && step.action() != Step.Action.ERASE)
+					|| setup.retention() > 0, () -> "'" + step + "' needs retention=<seconds>");
 		}
 		steps = steps.stream().sorted(Comparator.comparingDouble(Step::at)).toList();
 	}

@@ -48,9 +48,10 @@ class ScheduleTests {
 	}
 
 	@Test
-	void aRetentionOnlyAddsReplaysToTheStepsOfASeed() {
+	void aRetentionOnlyAddsReplaysAndErasuresToTheStepsOfASeed() {
 		for (long seed = 0; seed < 20; seed++) {
-			assertThat(RandomSchedule.of(seed).steps()).filteredOn((step) -> step.action() != Step.Action.REPLAY)
+			assertThat(RandomSchedule.of(seed).steps())
+				.filteredOn((step) -> step.action() != Step.Action.REPLAY && step.action() != Step.Action.ERASE)
 				.isEqualTo(RandomSchedule.of(seed, null, false).steps());
 		}
 	}

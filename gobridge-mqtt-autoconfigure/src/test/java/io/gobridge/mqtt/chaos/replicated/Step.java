@@ -111,10 +111,15 @@ record Step(double at, Action action, Role replica, Server server, double second
 		REDRIVE(true, false),
 
 		/**
-		 * Replays the last seconds to a route, through the replica. Of every four
-		 * replays, the third has an {@code until} and the fourth a {@code topicFilter}.
+		 * Repairs the last seconds of a route through the replica, by the procedure of
+		 * the manual. If the range is incomplete or another step is pausing the route, it
+		 * only replays them. Of every four ranges, the third has an {@code until} and the
+		 * fourth a {@code topicFilter}.
 		 */
 		REPLAY(true, false),
+
+		/** Erases one device's messages that are older than the step's duration. */
+		ERASE(true, false),
 
 		/**
 		 * Has the replica publish durably at full speed. This is load, and counts as no

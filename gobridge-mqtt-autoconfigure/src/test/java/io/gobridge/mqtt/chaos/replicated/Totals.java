@@ -16,7 +16,8 @@ public final class Totals {
 	private final Map<String, Long> counts = new LinkedHashMap<>();
 
 	/** Adds a round, and returns its own counts. */
-	Map<String, Long> add(History history, List<Step> injected, int bursts, int edits, Guest guest, Verdict verdict) {
+	Map<String, Long> add(History history, List<Step> injected, int bursts, int edits, int refusedRepairs, Guest guest,
+			Verdict verdict) {
 		List<Action> faults = injected.stream().map(Step::action).filter(Action::isFault).toList();
 		Map<String, Long> round = new LinkedHashMap<>();
 		round.put("rounds", 1L);
@@ -33,6 +34,10 @@ public final class Totals {
 		round.put("messages", (long) history.confirmed().size());
 		round.put("replays", history.replays().stream().filter(History.Replay::confirmed).count());
 		round.put("replayedRows", (long) history.rows().size() - history.ordinaryRows().size());
+		round.put("repairs", (long) history.repairs().size());
+		round.put("refusedRepairs", (long) refusedRepairs);
+		round.put("deletedRows", history.repairs().stream().mapToLong((repair) -> repair.deleted().size()).sum());
+		round.put("erasures", history.erasures().stream().filter(Erasure::confirmed).count());
 		round.put("deviceBursts", (long) bursts);
 		round.put("publishes", (long) history.rows().size());
 		List<Publish> publishes = history.replicas()
