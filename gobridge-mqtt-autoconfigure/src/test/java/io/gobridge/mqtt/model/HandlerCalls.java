@@ -2,10 +2,8 @@ package io.gobridge.mqtt.model;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -36,8 +34,8 @@ final class HandlerCalls {
 	 */
 	private final List<Runnable> open = new ArrayList<>();
 
-	/** Those of them that are redrives or stored retries. */
-	private final Set<Runnable> fromStore = new HashSet<>();
+	/** The futures of all asynchronous calls of the process. */
+	private final List<CompletableFuture<?>> futures = new ArrayList<>();
 
 	private int slowCalls;
 
@@ -82,9 +80,7 @@ final class HandlerCalls {
 		}
 		else {
 			this.open.add(completion);
-			if (input.message().replay == InboxMessage.FROM_STORE) {
-				this.fromStore.add(completion);
-			}
+			this.futures.add(result);
 		}
 		return result;
 	}
@@ -195,11 +191,14 @@ final class HandlerCalls {
 
 	void processEnded() {
 		this.open.clear();
+		this.futures.clear();
 	}
 
-	/** Ends the calls with messages of the inbox, which a failover has closed. */
-	void inboxClosed() {
-		this.open.retainAll(this.fromStore);
+	/** Fails the unfinished calls, as if they had lost their database connection. */
+	void failOpenCalls() {
+		List<CompletableFuture<?>> all = List.copyOf(this.futures);
+		processEnded();
+		all.forEach((future) -> future.completeExceptionally(Failure.UNKNOWN.exception.get()));
 	}
 
 	/** The parts of an {@link InboxRun} that its handlers use. */

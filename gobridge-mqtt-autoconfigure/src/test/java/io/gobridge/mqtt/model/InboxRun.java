@@ -783,7 +783,11 @@ final class InboxRun implements Repairs.Host {
 	private void wentBack() {
 		this.rules.wentBack();
 		this.replays.wentBack();
-		this.calls.inboxClosed();
+		if (this.repairs != null) {
+			// A redrive, a stored retry or a skipped call outlasts the inbox.
+			this.calls.failOpenCalls();
+		}
+		this.calls.processEnded();
 		// The failover may have undone a skip or discard.
 		this.messages.forEach((message) -> message.skippedFor.clear());
 		// Unacknowledged messages may be stored twice, since their write may have

@@ -105,8 +105,7 @@ final class Replays {
 		this.violations.trace("replay for ", handler);
 		this.asked = true;
 		// The handler may inherit a replay, and then gets each message once for both.
-		// So it does if it inherits the backlog of an id that it does not declare.
-		boolean inherits = !handler.formerly.containsAll(handler.earlierIds) || control().orders()
+		boolean inherits = control().orders()
 			.stream()
 			.anyMatch((order) -> order.outcome() == null && !order.route().equals(handler.id)
 					&& !Collections.disjoint(this.deployment.lineageOf(order.route()), handler.lineage));
@@ -241,8 +240,11 @@ final class Replays {
 	void checkTotals() {
 		for (BacklogOrder order : control().orders()) {
 			Replay replay = this.replays.get(order.startedAt().toEpochMilli());
-			if (order.action() == BacklogOrder.Action.REPLAY && replay != null && replay.requests == this.requests
-					&& replay.deployment == this.deployment.number && !this.damaged.getAsBoolean()
+			// A renamed route gets a message once if its inherited backlog has it too.
+			if (order.action() == BacklogOrder.Action.REPLAY && replay != null
+					&& replay.handler.formerly.containsAll(replay.handler.earlierIds)
+					&& replay.requests == this.requests && replay.deployment == this.deployment.number
+					&& !this.damaged.getAsBoolean()
 					&& (replay.crashes == this.crashes || order.outcome().message() == null)) {
 				this.run.note(InboxEvent.REPLAY_COMPLETE);
 				this.violations.unless(replay.done.size() >= order.done(), "The replay for ", replay.handler,
