@@ -169,7 +169,7 @@ final class LeftInboxScrubber {
 
 	private @Nullable Duration retentionOf(@Nullable String provided) {
 		return this.sessions.stream()
-			.filter((own) -> provided == null || !this.inventory.hasProvider() || own == this.inventory.provided())
+			.filter((own) -> provided == null || !this.inventory.hasProvider() || own.settings().provided())
 			.flatMap((own) -> Stream.ofNullable(own.settings().router().inbox().retention()))
 			.max(Comparator.naturalOrder())
 			.orElse(null);
