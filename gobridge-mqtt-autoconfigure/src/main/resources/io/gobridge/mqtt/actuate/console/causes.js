@@ -4,7 +4,7 @@
 
 import { mayWrite } from "./access.js";
 import { $, button, element, setNotice, setText, setVisible } from "./dom.js";
-import { NONE, abridge, ago, count, failureText, simpleName, time, words } from "./format.js";
+import { NONE, ago, count, failureExcerpt, failureText, simpleName, time, words } from "./format.js";
 import { openGroup } from "./letters.js";
 import { unlistedDeadLetters } from "./limits.js";
 import { askToDelete, askToRedrive } from "./runs.js";
@@ -32,7 +32,7 @@ function update(row, group) {
 	setText(name.children[0], words(group.code));
 	setText(name.children[1], simpleName(group.exceptionClass));
 	name.children[1].title = group.exceptionClass ?? "";
-	setNotice(name.children[2], lastRedrive && `Redrive failed ${ago(lastRedrive.at)}. ${abridge(failureText(lastRedrive), 270)}`);
+	setNotice(name.children[2], lastRedrive && `Redrive failed ${ago(lastRedrive.at)}. ${failureExcerpt(group.code, failureText(lastRedrive))}`);
 	setText(route, group.place);
 	setText(size, count(group.count));
 	setText(first, time(group.first));

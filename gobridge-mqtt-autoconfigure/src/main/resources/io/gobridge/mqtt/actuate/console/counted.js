@@ -8,6 +8,8 @@ import { element } from "./dom.js";
 import { count, plural } from "./format.js";
 import { send } from "./http.js";
 
+const COUNT_FIRST = "Count the selected messages first.";
+
 /** The count comes as a refusal. */
 async function countSelection(path, selection) {
 	try {
@@ -31,6 +33,8 @@ export class CountedDialog extends Dialog {
 
 	#question = Object.assign(element("p"), { role: "status" });
 
+	#recount;
+
 	#confirm;
 
 	/** The selection that is being counted, or was; then with the endpoint's answer. */
@@ -39,6 +43,7 @@ export class CountedDialog extends Dialog {
 	/**
 	 * Options: label, which in lower case is the endpoint's action; className of its button; fields; selection(), which
 	 * gives the request's fields; question(offer) for an offer with messages; and onOffer(offer), with null if there is none.
+	 * Optionally mayGrow(offer), if the action can take more messages than were counted.
 	 */
 	constructor(route, options) {
 		super(`${options.label} messages?`, `${route.session} / ${route.id}`);
@@ -47,10 +52,12 @@ export class CountedDialog extends Dialog {
 		const fields = element("div", "fields", ...options.fields);
 		this.body.append(fields, this.#question);
 		this.addCancel();
-		const recount = this.addButton("Count", () => this.#count());
+		this.#recount = this.addButton("Count", () => this.#count());
 		this.#confirm = this.addButton(options.label, () => this.#act(), options.className);
-		fields.addEventListener("input", () => this.#withdraw("Count the selected messages first."));
-		fields.addEventListener("keydown", (event) => event.key === "Enter" && recount.click());
+		fields.addEventListener("input", () => this.#checkFields() && this.#withdraw(COUNT_FIRST));
+		// A time that is only partly typed causes no input event.
+		["keyup", "focusout"].forEach((type) => fields.addEventListener(type, () => this.#checkFields()));
+		fields.addEventListener("keydown", (event) => event.key === "Enter" && this.#recount.click());
 		this.attempt(() => this.#count());
 	}
 
@@ -62,9 +69,21 @@ export class CountedDialog extends Dialog {
 		this.#options.onOffer(null);
 	}
 
+	/** Disables both buttons while a number or time is invalid. It would read as empty, and so select more. */
+	#checkFields() {
+		const invalid = this.body.querySelector("input:invalid");
+		if (invalid) {
+			this.#withdraw(`${invalid.labels[0].firstChild.textContent}: ${invalid.validationMessage}`);
+		}
+		else if (this.#recount.ariaDisabled === "true") {
+			this.#withdraw(COUNT_FIRST);
+		}
+		this.#recount.ariaDisabled = String(Boolean(invalid));
+		return !invalid;
+	}
+
 	async #count() {
-		// A number or time that is invalid reads as empty, which would select more.
-		if (![...this.body.querySelectorAll("input")].every((input) => input.reportValidity())) {
+		if (!this.#checkFields()) {
 			return;
 		}
 		this.#withdraw("Counting…");
@@ -85,13 +104,16 @@ export class CountedDialog extends Dialog {
 		}
 		else {
 			this.#question.replaceChildren(...this.#options.question(offer));
-			this.#confirm.textContent = `${this.#options.label} ${count(offer.count)}`;
+			this.#confirm.textContent = `${this.#options.label} ${count(offer.count)}${this.#options.mayGrow?.(offer) ? " or more" : ""}`;
 			this.#confirm.ariaDisabled = "false";
 		}
 		this.#options.onOffer(offer);
 	}
 
 	async #act() {
+		if (!this.#checkFields()) {
+			return;
+		}
 		const offer = this.#offer;
 		let answer;
 		try {
@@ -99,6 +121,10 @@ export class CountedDialog extends Dialog {
 		}
 		catch (failure) {
 			this.#withdraw("Count again to continue.");
+			if (failure.answer?.confirm) {
+				// The endpoint's text tells a script how to send the new token.
+				failure.message = "Nothing was done, since the count is from before a restart or takeover";
+			}
 			throw failure;
 		}
 		this.finish(`Started to ${this.#options.label.toLowerCase()} ${plural(answer.count, "message")}.`);

@@ -2,8 +2,8 @@
  * Modal dialogs, and the fields in them. A dialog is removed when it closes.
  */
 
-import { button, element, setNotice } from "./dom.js";
-import { failureText } from "./format.js";
+import { breakable, button, element, setNotice } from "./dom.js";
+import { failureText, inPageTerms } from "./format.js";
 import { RequestError } from "./http.js";
 import { refresh } from "./poller.js";
 import { announce, keepDoubt, placeToast } from "./toast.js";
@@ -28,7 +28,7 @@ export class Dialog {
 		const close = Object.assign(button("✕", () => this.close(), "close"), { ariaLabel: "Close" });
 		Object.assign(this.#error, { hidden: true, role: "alert" }).dataset.tone = "bad";
 		this.#element = element("dialog", className,
-			element("div", "heading", element("div", "", heading, element("p", "muted", subtitle)), close),
+			element("div", "heading", element("div", "", heading, element("p", "muted", ...breakable(subtitle))), close),
 			this.body, this.#error, this.footer);
 		this.#element.ariaLabel = title;
 		this.#element.addEventListener("close", () => this.#remove());
@@ -78,7 +78,7 @@ export class Dialog {
 			if (!(failure instanceof RequestError)) {
 				throw failure;
 			}
-			this.showError(failureText({ ...failure.answer, message: failure.message }));
+			this.showError(failureText({ ...failure.answer, message: inPageTerms(failure.message) }));
 			keepDoubt(failure);
 			refresh();
 		}
@@ -115,6 +115,10 @@ export function field(label, ...controls) {
 
 export function input(properties) {
 	return Object.assign(element("input"), { autocapitalize: "off", autocomplete: "off", spellcheck: false }, properties);
+}
+
+export function checkbox(label, control) {
+	return element("label", "check", control, label);
 }
 
 /** Takes its options as [label, value]. */

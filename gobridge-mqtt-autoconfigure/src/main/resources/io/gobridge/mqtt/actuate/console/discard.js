@@ -1,10 +1,10 @@
 /*
- * Discards a backlog or a part of it. With a topic filter, matching handled messages go too.
+ * Discards a backlog or a part of it. On request, the handled messages of a topic filter go too.
  */
 
 import { access, routePath } from "./access.js";
 import { CountedDialog } from "./counted.js";
-import { exportLink, field, input, matchingWords, select } from "./dialog.js";
+import { checkbox, exportLink, field, input, matchingWords, select } from "./dialog.js";
 import { element, setVisible } from "./dom.js";
 import { plural } from "./format.js";
 import { exportUrl, serverTime } from "./http.js";
@@ -26,26 +26,27 @@ export function askToDiscard(route, initialFilter) {
 	const topicFilter = input({ placeholder: "All topics", value: initialFilter ?? "" });
 	const age = input({ type: "number", min: 0, max: 9_999, step: "any", placeholder: "Any age" });
 	const unit = Object.assign(select(UNITS), { ariaLabel: "Unit of the age" });
+	const handled = input({ type: "checkbox" });
+	handled.addEventListener("input", () => topicFilter.required = handled.checked);
 	const exported = exportLink("", `backlog-${route.id}`);
 	const dialog = new CountedDialog(route, {
 		label: "Discard",
 		className: "primary danger",
-		fields: [field("Topic filter", topicFilter), field("Older than", age, unit)],
+		fields: [field("Topic filter", topicFilter), field("Older than", age, unit),
+			route.retention && checkbox("Also remove the handled messages that match the topic filter", handled)],
 		selection: () => ({
 			...topicFilter.value && { topicFilter: topicFilter.value },
+			...topicFilter.value && route.retention && { handled: handled.checked },
 			...age.value && { olderThan: new Date(serverTime() - age.value * unit.value).toISOString() }
 		}),
 		question,
 		onOffer(offer) {
 			// An export has only the backlog.
 			setVisible(exported, offer?.count > (offer?.handled ?? 0) && access.mqtt.values.shown);
-			exported.href = exportUrl(routePath(route, "backlog"), offer?.selection);
+			exported.href = exportUrl(routePath(route, "backlog"), { ...offer?.selection, handled: null });
 		}
 	});
 	dialog.footer.prepend(exported);
-	if (route.retention) {
-		dialog.body.append(element("p", "muted", "With a topic filter, matching handled messages are removed too."));
-	}
 	if (!access.mqtt.values.shown) {
 		dialog.body.append(element("p", "notice", `You cannot export their payloads first. ${access.mqtt.values.remedy}`));
 	}

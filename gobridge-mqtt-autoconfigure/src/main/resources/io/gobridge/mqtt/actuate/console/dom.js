@@ -4,13 +4,23 @@
 
 export const $ = (id) => document.getElementById(id);
 
+/** The nodes of a text that may be a topic. Browsers do not wrap after a slash or underscore, and would break a word instead. */
+export function breakable(text) {
+	return (text ?? "").split(/(?<=[/_])/).flatMap((part) => [document.createElement("wbr"), part]).slice(1);
+}
+
+/** Topics are shown as code. */
+function nodesOf(parent, child) {
+	return (parent.localName === "code" && typeof child === "string") ? breakable(child) : [child];
+}
+
 /** Leaves out children that are null, undefined or false. */
 export function element(name, className, ...children) {
 	const created = document.createElement(name);
 	if (className) {
 		created.className = className;
 	}
-	created.append(...children.filter((child) => child != null && child !== false));
+	created.append(...children.filter((child) => child != null && child !== false).flatMap((child) => nodesOf(created, child)));
 	return created;
 }
 
@@ -36,7 +46,7 @@ export function button(label, action, className) {
 /** Writes only a change, so that a selection stays and nothing is read aloud twice. */
 export function setText(target, text) {
 	if (target.textContent !== text) {
-		target.textContent = text;
+		target.replaceChildren(...nodesOf(target, text ?? ""));
 	}
 }
 

@@ -17,6 +17,17 @@ const TIME = new Intl.DateTimeFormat("en", CLOCK);
 
 const DATE_AND_TIME = new Intl.DateTimeFormat("en", { month: "short", day: "numeric", ...CLOCK });
 
+/** What the page says for the endpoint's names of fields. */
+const PAGE_TERMS = [
+	[/(Field )?'from'/g, "“From”"],
+	[/Field 'until'/g, "“Until”"],
+	[/Field 'topic'/g, "The topic"],
+	[/Field 'topicFilter'/g, "The topic filter"],
+	[/Ask for a new token/g, "Count again"],
+	[/inbox\.operations shows its end/g, "it has ended"],
+	[/(?<=it is now )\S+Z/g, (instant) => time(instant)]
+];
+
 export function count(value) {
 	return (value != null) ? WHOLE.format(value) : NONE;
 }
@@ -66,6 +77,11 @@ export function time(instant) {
 	return ((date.toDateString() === new Date(serverTime()).toDateString()) ? TIME : DATE_AND_TIME).format(date);
 }
 
+/** Rewrites a refusal, which the endpoint words for scripts, with the page's labels and the browser's time zone. */
+export function inPageTerms(refusal) {
+	return PAGE_TERMS.reduce((text, [pattern, replacement]) => text.replace(pattern, replacement), refusal);
+}
+
 /** Turns CONVERSION_FAILED into "Conversion failed". */
 export function words(constant) {
 	return constant[0] + constant.slice(1).toLowerCase().replaceAll("_", " ");
@@ -107,6 +123,11 @@ export function abridge(text, length) {
 	const clause = Math.max(brief.lastIndexOf("; ", cut), brief.lastIndexOf(": ", cut)) + 2;
 	const tail = (clause > Math.max(head, cut - head)) ? brief.slice(clause) : brief.slice(cut).replace(/^\S{0,20}\s/, "");
 	return `${brief.slice(0, head).replace(/\s\S{0,20}$/, "")} … ${tail}`;
+}
+
+/** A dead letter's failure for a list. A failed conversion stays whole, since its later sentences are the remedy. */
+export function failureExcerpt(code, text) {
+	return (code === "CONVERSION_FAILED") ? shorten(text, 1_000) : abridge(text, 270);
 }
 
 /** The first few of a list, and how many follow. */

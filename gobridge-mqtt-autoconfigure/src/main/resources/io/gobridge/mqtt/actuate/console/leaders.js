@@ -25,7 +25,11 @@ async function ask(path) {
 	}
 }
 
-function problemOf({ leaderProblem }) {
+function problemOf({ leaderProblem, state, replicaName, leaderName, provided }) {
+	// A new leader describes itself as a standby until it has taken over.
+	if (!leaderProblem && state === "STANDBY" && replicaName && (leaderName || !provided)) {
+		return "its leader is still taking over";
+	}
 	// The page names the session, and tries again by itself.
 	return leaderProblem?.replace(/^Session '.*?': |\. Try again$/g, "");
 }

@@ -4,7 +4,7 @@
 
 import { access, mayWrite } from "./access.js";
 import { button, element } from "./dom.js";
-import { NONE, abridge, ago, count, plural, shorten, time } from "./format.js";
+import { NONE, ago, count, failureExcerpt, plural, shorten, time } from "./format.js";
 import { getCounted } from "./http.js";
 import { openLetter } from "./letter.js";
 import { Listing } from "./listing.js";
@@ -49,7 +49,7 @@ function letterListing(dialog, group) {
 		createRow: ({ id, topic, exceptionMessage, failedAt, lastRedrive }) => createRow(COLUMNS,
 			[element("code", "", shorten(topic, 200)),
 				lastRedrive && element("p", "detail", `Redrive failed ${ago(lastRedrive.at)}`)],
-			[abridge(exceptionMessage ?? NONE, 270)],
+			[failureExcerpt(group.code, exceptionMessage ?? NONE)],
 			[time(failedAt)],
 			[button("Open", () => dialog.attempt(() => openLetter(id).finally(() => listing.reload())))])
 	});

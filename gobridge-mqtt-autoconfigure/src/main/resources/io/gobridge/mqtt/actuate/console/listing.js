@@ -64,7 +64,7 @@ export class Listing {
 	#freeze = button("Freeze", () => {
 		this.#isFrozen = !this.#isFrozen;
 		setText(this.#freeze, this.#isFrozen ? "Follow" : "Freeze");
-		return this.#isFrozen || this.#load(this.#pages.slice(0, 1));
+		return this.#isFrozen || this.reload();
 	});
 
 	#previous = button("Previous", () => this.#load(this.#pages.slice(0, -1)));
@@ -74,7 +74,8 @@ export class Listing {
 	/**
 	 * Options: label, noun, columns, keyOf(item) for as long as a row stays the same, createRow(item, page), and
 	 * fetchPage({ after, limit, topicFilter }), which gives { items, next } and any total, note, notice and its tone.
-	 * Optionally live, or exported with path, parameters and name; a page then has values.
+	 * Optionally updateRow(row, item). Optionally livePages, the number of pages that keep themselves current; or exported
+	 * with path, parameters and name, and a page then has values.
 	 */
 	constructor(dialog, options) {
 		this.#dialog = dialog;
@@ -88,13 +89,13 @@ export class Listing {
 			return this.#filter.value === "" && this.#applyFilter();
 		});
 		this.body = [this.#filter, this.#hint, this.#notice, this.#table, this.#empty];
-		this.footer = [element("div", "pager", this.#range, options.live ? this.#freeze : button("Refresh", () => this.reload()),
+		this.footer = [element("div", "pager", this.#range, options.livePages ? this.#freeze : button("Refresh", () => this.reload()),
 			this.#previous, this.#next)];
 		if (options.exported) {
 			this.#export = Object.assign(exportLink("", options.exported.name), { hidden: true });
 			this.footer.push(this.#export);
 		}
-		if (options.live) {
+		if (options.livePages) {
 			dialog.closed.then(poll(() => this.#follow().then(() => LIVE_INTERVAL)));
 		}
 	}
@@ -166,7 +167,7 @@ export class Listing {
 	}
 
 	async #follow() {
-		if (!this.#isSettled || this.#isFrozen || this.#pages.length > 1 || !this.#table.isConnected) {
+		if (!this.#isSettled || this.#isFrozen || this.#pages.length > this.#options.livePages || !this.#table.isConnected) {
 			return;
 		}
 		try {
@@ -212,11 +213,11 @@ export class Listing {
 	}
 
 	#show(page, offset) {
-		const { noun, keyOf, createRow, exported, live } = this.#options;
+		const { noun, keyOf, createRow, updateRow = () => {}, exported, livePages } = this.#options;
 		const { items, total, note, values } = page;
 		this.#showNotice((exported && !values.shown) ? `Values are masked, so there is no export. ${values.remedy}` : page.notice,
 			page.tone);
-		keep(this.#table.tBodies[0], items, keyOf, (item) => createRow(item, page), () => {});
+		keep(this.#table.tBodies[0], items, keyOf, (item) => createRow(item, page), updateRow);
 		this.#table.hidden = items.length === 0;
 		const selection = (this.#shownFilter ? ` matching ${shorten(this.#shownFilter, 40)}` : "") + (note ? ` ${note}` : "");
 		setNotice(this.#empty, (items.length === 0) ? `No ${noun}${selection}.` : null);
@@ -228,7 +229,7 @@ export class Listing {
 		}
 		this.#actions.forEach(({ action, needsItems }) => setVisible(action, items.length > 0 || !needsItems));
 		this.#updateActions();
-		setVisible(this.#freeze, live && offset === 0);
+		setVisible(this.#freeze, this.#pages.length <= livePages);
 		[this.#previous, this.#next].forEach((turn) => setVisible(turn, offset > 0 || Boolean(page.next)));
 		this.#previous.ariaDisabled = String(offset === 0);
 		this.#next.ariaDisabled = String(!page.next);

@@ -31,8 +31,12 @@ function isRecent(task) {
 	return !task.endedAt || secondsSince(task.endedAt) < (hasFailed(task) ? LINGER.failed : LINGER.succeeded);
 }
 
+function rangeOf({ from, until }) {
+	return [from && `from ${time(from)}`, until && `until ${time(until)}`].filter(Boolean).join(" ");
+}
+
 function create(task) {
-	return element("li", "", element("p", "title"), element("progress"), element("p", "figures"),
+	return element("li", "", element("p", "title", element("span"), " ", element("code"), " ", element("span")), element("progress"), element("p", "figures"),
 		button("Stop", task.stop), element("p", "detail"));
 }
 
@@ -40,14 +44,15 @@ function update(item, task) {
 	const [title, bar, figures, stop, detail] = item.children;
 	const done = task.succeeded + task.failed;
 	setTone(item, hasFailed(task) ? "bad" : { COMPLETED: "ok" }[task.state]);
-	setText(title, `${TITLES[task.action] ?? words(task.action)}: ${task.subject}`);
-	bar.ariaLabel = title.textContent;
+	[`${TITLES[task.action] ?? words(task.action)}: ${task.subject}`, shorten(task.topicFilter ?? "", 200), rangeOf(task)]
+		.forEach((text, index) => setText(title.children[index], text));
+	bar.ariaLabel = title.textContent.trim();
 	bar.max = Math.max(1, task.total ?? 0, done);
-	// A replay that was stopped has completed too.
-	bar.value = (task.state === "COMPLETED" && task.action !== "REPLAY") ? bar.max : done;
+	bar.value = (task.state === "COMPLETED") ? bar.max : done;
 	setText(figures, [
 		`${count(task.succeeded)} of ${count(task.total)} done`,
 		task.failed > 0 && `${count(task.failed)} failed`,
+		task.isWaiting && "waits until the route is resumed",
 		task.asOf && `as of ${time(task.asOf)}`,
 		task.endedAt && `${task.state.toLowerCase()} ${ago(task.endedAt)}`
 	].filter(Boolean).join(", "));
@@ -57,7 +62,7 @@ function update(item, task) {
 
 function show(list, tasks) {
 	keep(list, tasks, ({ action, subject, startedAt }) => `${action} ${subject} ${startedAt}`, create, update);
-	return tasks.some(({ state }) => state === "RUNNING");
+	return tasks.some(({ state, isWaiting }) => state === "RUNNING" && !isWaiting);
 }
 
 function describeRun(run) {
@@ -99,11 +104,19 @@ export function showRun({ run, runProblem }) {
 	return show($("run"), (lastRun && isRecent(lastRun)) ? [describeRun({ ...lastRun, ...doubt })] : []);
 }
 
+/** The endpoint reports a stopped replay as completed, and only its message tells the difference. */
+function stateOf({ action, state, message }) {
+	return (action === "REPLAY" && state === "COMPLETED" && message?.includes("stopped")) ? "STOPPED" : state;
+}
+
 /** Returns whether one is running. */
 export function showOperations(sessions) {
-	const operations = sessions.flatMap(({ name, inbox, isStale, updatedAt }) => (inbox?.operations ?? []).map((operation) => ({
+	const operations = sessions.flatMap(({ name, routes, inbox, isStale, updatedAt }) => (inbox?.operations ?? []).map((operation) => ({
 		...operation,
 		subject: `${(operation.action === "REPLAY") ? "route" : "backlog of"} ${(sessions.length > 1) ? `${name} / ` : ""}${operation.route}`,
+		state: stateOf(operation),
+		isWaiting: operation.action === "REPLAY" && operation.state === "RUNNING"
+			&& routes.some(({ id, state }) => id === operation.route && state === "PAUSED"),
 		succeeded: operation.done,
 		failed: 0,
 		asOf: isStale && !operation.endedAt && updatedAt,

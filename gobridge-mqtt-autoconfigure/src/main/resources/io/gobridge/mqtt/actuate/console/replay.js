@@ -16,22 +16,38 @@ function localMinute(millis) {
 	return new Date(millis - new Date(millis).getTimezoneOffset() * 60_000).toISOString().slice(0, 16);
 }
 
-function question({ count, selection }) {
+/** A replay takes what the route has handled by its confirmation, which may be more than at the count. */
+function mayGrow({ backlog, selection: { until } }) {
+	return !until || Date.parse(until) > serverTime() || backlog > 0;
+}
+
+function question(offer) {
+	const { count, selection } = offer;
 	return [element("strong", "", plural(count, "message")), ...matchingWords(selection.topicFilter),
-		" will be handled again, before the backlog. The handler's writes, publishes and other effects repeat.",
+		" will be handled again, before the backlog.",
+		mayGrow(offer) ? " Later arrivals and waiting messages in the range are included, if the route handles them before you confirm." : "",
+		" The handler's writes, publishes and other effects repeat.",
 		selection.until ? " Newer messages are not replayed, so an old value can replace a newer one." : ""];
 }
 
-function warning({ beforeOldestKept, oldestKept }) {
-	return beforeOldestKept && (oldestKept
-		? `The range begins before the oldest kept message, which arrived at ${time(oldestKept)}. Earlier messages cannot be replayed.`
-		: "No message is kept.");
+function describeRange({ complete, beforeOldestKept, oldestKept }) {
+	if (complete) {
+		return "The range is complete: every message that the route has handled in it comes again.";
+	}
+	const cause = oldestKept ? `It begins before the oldest kept message, which arrived at ${time(oldestKept)}.` : "No message is kept.";
+	return `The range may be incomplete, so do not delete its rows. ${beforeOldestKept ? cause
+		: "The route may have handled messages in it that cannot be replayed."}`;
+}
+
+function timeInput(properties) {
+	// Without a maximum, the year takes six digits.
+	return input({ type: "datetime-local", step: 1, max: "9999-12-31T23:59:59", ...properties });
 }
 
 /** Resolves to whether it was started. */
 export function askToReplay(route, initialFilter) {
-	const from = input({ type: "datetime-local", step: 1, required: true, value: localMinute(serverTime() - HOUR) });
-	const until = input({ type: "datetime-local", step: 1 });
+	const from = timeInput({ required: true, value: localMinute(serverTime() - HOUR) });
+	const until = timeInput();
 	const topicFilter = input({ placeholder: "All topics", value: initialFilter ?? "" });
 	const notice = Object.assign(element("p", "notice"), { hidden: true, role: "status" });
 	const dialog = new CountedDialog(route, {
@@ -44,9 +60,12 @@ export function askToReplay(route, initialFilter) {
 			...topicFilter.value && { topicFilter: topicFilter.value }
 		}),
 		question,
-		onOffer: (offer) => setNotice(notice, offer && warning(offer))
+		mayGrow,
+		onOffer(offer) {
+			setNotice(notice, offer?.confirm && describeRange(offer));
+			setTone(notice, offer?.complete ? "ok" : "warn");
+		}
 	});
-	setTone(notice, "warn");
 	dialog.body.prepend(element("p", "muted", `Times of arrival, in the time zone ${new Intl.DateTimeFormat().resolvedOptions().timeZone}.`));
 	dialog.body.append(notice);
 	return dialog.closed;

@@ -14,7 +14,7 @@ function setVerdict(text, tone) {
 	document.title = text ? `${text} · MQTT console` : "MQTT console";
 }
 
-/** The state of the session that is worst off, and the newest loss or a problem of the application. */
+/** The state of the session that is worst off, the newest loss or a problem of the application, and the paused routes. */
 export function showVerdict(sessions, application) {
 	const isDegraded = application?.degraded?.length > 0;
 	const [worst] = [...sessions ?? []].sort(byUrgency);
@@ -25,11 +25,13 @@ export function showVerdict(sessions, application) {
 	const alike = sessions.filter((session) => stateOf(session) === stateOf(worst)).length;
 	const state = words(stateOf(worst)) + ((alike < sessions.length) ? `: ${alike} of ${sessions.length}` : "");
 	const [loss] = recentLosses(sessions);
-	if ((loss || isDegraded) && ["ok", "calm"].includes(toneOf(worst))) {
-		setVerdict(`${state} · ${loss ? words(loss.kind) : "Application degraded"}`, "warn");
-		return;
-	}
-	setVerdict(state, toneOf(worst));
+	const isQuiet = ["ok", "calm"].includes(toneOf(worst));
+	const paused = sessions.flatMap(({ routes, isStale }) => isStale ? [] : routes).filter((route) => route.state === "PAUSED").length;
+	const notes = [
+		isQuiet && (loss ? words(loss.kind) : isDegraded && "Application degraded"),
+		toneOf(worst) !== "bad" && paused > 0 && `${plural(paused, "route")} paused`
+	].filter(Boolean);
+	setVerdict([state, ...notes].join(" · "), (notes.length > 0) ? "warn" : toneOf(worst));
 }
 
 export function showStaleVerdict() {

@@ -4,7 +4,7 @@
 
 import { routePath } from "./access.js";
 import { Dialog } from "./dialog.js";
-import { button, element, pill } from "./dom.js";
+import { button, element, pill, setText } from "./dom.js";
 import { NONE, bytes, count, duration, plural, secondsSince, sentence, shorten, time } from "./format.js";
 import { get } from "./http.js";
 import { Listing } from "./listing.js";
@@ -45,7 +45,7 @@ export function recentListing(dialog, route) {
 	return new Listing(dialog, {
 		label: "Recent messages",
 		noun: "recent messages",
-		live: true,
+		livePages: 1,
 		columns: MESSAGE_COLUMNS,
 		async fetchPage({ topicFilter, ...range }) {
 			const page = await get(routePath(route, "recent"), { ...range, topic: topicFilter });
@@ -66,20 +66,22 @@ function describeGap({ unlisted, remedy }) {
 }
 
 export function topicListing(dialog, route, recent) {
-	const silenceOf = ({ lastReceivedAt }) => duration(secondsSince(lastReceivedAt));
 	return new Listing(dialog, {
 		label: "Topics",
 		noun: "topics",
+		livePages: Infinity,
 		columns: TOPIC_COLUMNS,
 		async fetchPage({ topicFilter, ...range }) {
 			const page = await get(routePath(route, "topics"), { ...range, topic: topicFilter });
 			return { items: page.topics, next: page.next, total: page.matching, note: page.since && `since ${time(page.since)}`,
 				notice: page.full ? describeGap(page) : null, tone: "warn" };
 		},
-		keyOf: (entry) => `${entry.topic} ${entry.count} ${silenceOf(entry)}`,
+		keyOf: (entry) => `${entry.topic} ${entry.retained}`,
 		createRow: (entry) => createRow(TOPIC_COLUMNS,
 			[element("code", "", shorten(entry.topic, 200)),
 				entry.retained && element("p", "detail", "Retained: the device may have sent this message much earlier")],
-			[silenceOf(entry)], [time(entry.lastReceivedAt)], [count(entry.count)], [button("Show", () => dialog.show(recent, entry.topic))])
+			[], [], [], [button("Show", () => dialog.show(recent, entry.topic))]),
+		updateRow: (row, entry) => [duration(secondsSince(entry.lastReceivedAt)), time(entry.lastReceivedAt), count(entry.count)]
+			.forEach((text, index) => setText(row.cells[index + 1], text))
 	});
 }

@@ -191,6 +191,18 @@ final class ConsolePage {
 					.every((part) => part.scrollWidth <= part.clientWidth)""")).isEqualTo(true);
 	}
 
+	/** The words in the matching elements that wrap in their middle. */
+	List<String> brokenWords(String selector) {
+		return ((List<?>) evaluate("""
+				return [...document.querySelectorAll(arguments[0])].flatMap(({ childNodes }) => [...childNodes])
+					.flatMap((text) => [...text.data?.matchAll(/\\w+/g) ?? []].filter(({ index, 0: word }) => {
+						const range = new Range();
+						range.setStart(text, index);
+						range.setEnd(text, index + word.length);
+						return range.getClientRects().length > 1;
+					}).map(([word]) => word))""", selector)).stream().map(String::valueOf).toList();
+	}
+
 	long count(String selector) {
 		return (Long) evaluate("return document.querySelectorAll(arguments[0]).length", selector);
 	}

@@ -106,6 +106,46 @@ class ConsoleQuestionsTests {
 	}
 
 	@Test
+	void theSilenceOfATopicGrowsUntilItSendsAgain() {
+		this.registry.register(DrillApplication.idleRoute("wells", "wells/+")).join();
+		publish(Stream.of("wells/1"), "dry");
+		awaitSettled("wells", 1);
+		open("reader");
+		this.page.pressInRow("#routes", "wells", "Open");
+		this.page.showTab("Topics");
+		String silence = DIALOG + " td[data-label='Silent for']";
+		String first = await().until(() -> this.page.text(silence), (text) -> text.endsWith(" s"));
+		await().until(() -> !this.page.text(silence).equals(first));
+		publish(Stream.of("wells/1"), "full");
+		this.page.awaitRow(DIALOG, "wells/1", " 2 Show");
+	}
+
+	@Test
+	void aListShowsTheWholeRemedyOfAConversion() {
+		publish(Stream.of("meters/north/reading"), "{\"id\": 1}");
+		open("operator");
+		this.page.pressInRow("#causes", "Conversion failed", "Open");
+		this.page.awaitRow(DIALOG, "meters/north/reading");
+		assertThat(this.page.text(DIALOG + " td.excerpt")).contains(
+				"a required value is missing or null. Declare Double",
+				"instead of double, or read it as 0 with spring.jackson.deserialization.fail-on-null-for-primitives=false")
+			.doesNotContain("…");
+	}
+
+	@Test
+	void aTopicWrapsBetweenItsWords() {
+		String topic = "reports/" + "manufacturing/refrigeration/".repeat(3) + "temperature_".repeat(5);
+		publish(Stream.of(topic), "<unprintable>");
+		open("operator");
+		this.page.pressInRow("#causes", "reports 1", "Open");
+		this.page.awaitRow(DIALOG, topic);
+		for (int width : List.of(1280, 360)) {
+			this.page.resize(width);
+			assertThat(this.page.brokenWords(DIALOG + " td.name code")).isEmpty();
+		}
+	}
+
+	@Test
 	void showsWhyAMessageReachesNoHandler() {
 		open("reader");
 		this.page.press("#routes .heading", "", "Test a topic");

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.openqa.selenium.By;
 import org.openqa.selenium.WindowType;
 import org.openqa.selenium.chrome.ChromeDriver;
 
@@ -118,7 +119,7 @@ class ConsoleReplicasTests {
 		await().until(() -> count("meter_reading") + count("gobridge_dead_letter") == 1 + 100 + 1);
 		assertThat(count("meter_reading")).isLessThan(1 + 100);
 
-		assertThat(seen("verdict")).doesNotContain("Standby");
+		assertThat(seen("verdict")).noneMatch((verdict) -> verdict.startsWith("Standby"));
 		assertThat(this.page.texts(":is(#limits, #token, #doubt)")).isEmpty();
 		if (balancing == Balancing.EACH_REQUEST) {
 			assertThat(seen("replica")).hasSizeGreaterThan(1);
@@ -165,6 +166,55 @@ class ConsoleReplicasTests {
 	}
 
 	@Test
+	void discardsAndReplaysThroughAStandby() {
+		String filter = DIALOG + " input[placeholder='All topics']";
+		publishReadings("south", 5);
+		await().until(() -> count("meter_reading") == 5);
+		open("operator", cluster.standby().port());
+		this.page.pressInRow("#routes", "readings", "Pause");
+		this.page.awaitText("#verdict", "1 route paused");
+		publishReadings("south", 2);
+		this.page.awaitRow("#routes", "readings", "Paused", "/s 2 ");
+		this.page.pressInRow("#routes", "readings", "Open");
+		this.page.press("Discard");
+		this.page.type(filter, "meters/south/+");
+		this.page.press("Count");
+		this.page.awaitText(DIALOG, "2 messages matching meters/south/+ will be discarded");
+		this.page.press("Discard 2");
+		this.page.awaitText("#operations", "2 of 2 done, completed");
+		this.page.pressInRow("#routes", "readings", "Resume");
+
+		openReplayOfTheSouth(filter, "5 messages", "Later arrivals", "The range is complete");
+		publishReadings("south", 1);
+		await().until(() -> count("meter_reading") == 6);
+		this.page.press("Replay 5 or more");
+		this.page.awaitText("#operations", "Replay: route readings meters/south/+ from", "6 of 6 done, completed");
+		assertThat(count("meter_reading")).isEqualTo(12);
+
+		this.page.pressInRow("#routes", "readings", "Open");
+		this.page.showTab("Backlog");
+		this.page.press("Discard");
+		this.browser.findElement(By.cssSelector(DIALOG + " [type=checkbox]")).click();
+		this.page.type(filter, "meters/south/+");
+		this.page.press("Count");
+		this.page.awaitText(DIALOG, "6 handled messages matching meters/south/+ will be removed");
+		this.page.press("Discard 6");
+		this.page.awaitText("#operations", "backlog of readings 6 of 6 done, completed");
+		openReplayOfTheSouth(filter, "No message matches", "The range may be incomplete");
+		this.browser.findElements(By.cssSelector(DIALOG + " [type=datetime-local]")).get(1).sendKeys("01022999");
+		assertThat(this.page.texts(DIALOG + " footer > [aria-disabled=true]")).containsExactly("Count", "Replay");
+	}
+
+	private void openReplayOfTheSouth(String filter, String... question) {
+		this.page.awaitDialogs(0);
+		this.page.pressInRow("#routes", "readings", "Open");
+		this.page.press("Replay");
+		this.page.type(filter, "meters/south/+");
+		this.page.press("Count");
+		this.page.awaitText(DIALOG, question);
+	}
+
+	@Test
 	void followsAKilledLeader() {
 		open("operator", cluster.port(Balancing.EACH_REQUEST));
 		startARun("west");
@@ -188,7 +238,7 @@ class ConsoleReplicasTests {
 		assertThat(views()).filteredOn((view) -> view.get("note").equals("the leader changed"))
 			.first()
 			.satisfies((view) -> assertThat(view).containsEntry("rate", "–"));
-		assertThat(seen("verdict")).doesNotContain("Standby");
+		assertThat(seen("verdict")).noneMatch((verdict) -> verdict.startsWith("Standby"));
 		assertThat(seen("backlog")).containsOnly("7");
 		assertThat(seen("run")).doesNotContain("");
 		this.page.pressInRow("#routes", "doors", "Resume");
@@ -238,7 +288,7 @@ class ConsoleReplicasTests {
 			.dropWhile((view) -> !view.get("verdict").equals(NO_DATABASE))
 			.dropWhile((view) -> view.get("verdict").equals(NO_DATABASE))).first()
 			.satisfies((view) -> assertThat(view).as("after the gap").containsEntry("rate", "–"));
-		assertThat(seen("verdict")).doesNotContain("Standby");
+		assertThat(seen("verdict")).noneMatch((verdict) -> verdict.startsWith("Standby"));
 		assertThat(seen("backlog")).containsOnly("7");
 		resumeTo(7);
 	}

@@ -102,6 +102,7 @@ final class DrillCluster implements AutoCloseable {
 						"--gobridge.mqtt.url=" + brokerUrl(),
 						"--spring.datasource.url=" + this.database.url(replica.name()),
 						"--gobridge.mqtt.preset=replicated", "--gobridge.mqtt.jdbc.initialize-schema=always",
+						"--gobridge.mqtt.inbox.retention=24h",
 						"--gobridge.mqtt.store.path=" + this.folder.resolve(replica.name()),
 						// Shortens the time after which a handler counts as stuck, which
 						// is a minute by default.
