@@ -16,6 +16,7 @@ import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.dao.TransientDataAccessResourceException;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
+import org.springframework.util.StringUtils;
 import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -32,7 +33,8 @@ import org.springframework.web.bind.annotation.RestController;
 class CustomersController {
 
 	/** One address, without the login or query in which a secret could hide. */
-	private static final Pattern URL = Pattern.compile("(?:mqtts?|wss?)://([\\w.-]+)(?::\\d+)?(?:/[\\w/-]*)?");
+	private static final Pattern URL = Pattern
+		.compile("(?:mqtts?|tcp|ssl|tls|wss?)://([\\w.-]+)(?::\\d+)?(?:/[\\w/-]*)?");
 
 	private final CustomerBrokers brokers;
 
@@ -55,8 +57,11 @@ class CustomersController {
 
 	@PostMapping
 	CompletableFuture<ResponseEntity<Answer>> add(@RequestBody Form form) {
+		if (!StringUtils.hasText(form.name())) {
+			return CompletableFuture.completedFuture(answer(HttpStatus.BAD_REQUEST, "Enter the customer's name."));
+		}
 		return whenConnected(form.broker(), () -> {
-			this.brokers.add(form.name(), form.broker());
+			this.brokers.add(form.name().strip(), form.broker());
 			return "The broker is added.";
 		});
 	}

@@ -59,7 +59,7 @@ class CustomersPageTests {
 		this.page.press("#form", "", "Add");
 		this.page.awaitRow("main", "<img src=x>", "Connected", "/temperature", "customer-1");
 		this.page.resize(360);
-		assertNoWordIsBroken();
+		assertThat(this.page.brokenWords("#customers td")).isEmpty();
 		this.page.assertTextOnlyWithinTheScreen();
 		assertThat(valueOf("password")).isEqualTo("");
 		assertThat(customers() + this.browser.getPageSource()).doesNotContain(PASSWORD);
@@ -86,6 +86,29 @@ class CustomersPageTests {
 		this.page.press("#form", "", "Add");
 		this.page.awaitText("#result", "The server does not offer MQTT over WebSocket at this port and path.");
 		assertThat(customers()).isEqualTo("[]");
+	}
+
+	@Test
+	void aNameOfSpacesIsRefused() {
+		this.page.fill("#name", "   ");
+		this.page.press("#form", "", "Add");
+		this.page.awaitText("#result", "Enter the customer's name.");
+		assertThat(customers()).isEqualTo("[]");
+	}
+
+	@Test
+	void acceptsEachSchemeThatARefusalSuggests(@Autowired EmbeddedHiveMq broker) {
+		this.page.fill("#url", broker.url() + "/path");
+		this.page.press("#form", "", "Test the connection");
+		this.page.awaitText("#result", "with one of the schemes mqtt, tcp, mqtts, ssl, tls, ws and wss");
+		this.page.fill("#url", broker.url().replaceFirst("\\w+", "tcp"));
+		this.page.press("#form", "", "Test the connection");
+		this.page.awaitText("#result", "The connection works.");
+		for (String scheme : List.of("ssl", "tls")) {
+			this.page.fill("#url", scheme + "://127.0.0.1:" + this.port);
+			this.page.press("#form", "", "Test the connection");
+			this.page.awaitText("#result", "The TLS handshake failed");
+		}
 	}
 
 	@Test
@@ -116,17 +139,6 @@ class CustomersPageTests {
 		this.page.releaseAnswers();
 		ConsolePage.await().until(() -> this.page.count("#test:disabled") == 0);
 		assertThat(this.page.text("#result")).contains("Enter one address");
-	}
-
-	private void assertNoWordIsBroken() {
-		assertThat(this.page.evaluate("""
-				return [...document.querySelectorAll("#customers td")].flatMap(({ firstChild: text }) =>
-					[...text.data?.matchAll(/\\w+/g) ?? []].filter(({ index, 0: word }) => {
-						const range = new Range();
-						range.setStart(text, index);
-						range.setEnd(text, index + word.length);
-						return range.getClientRects().length > 1;
-					}).map(([word]) => word))""")).isEqualTo(List.of());
 	}
 
 	private Object valueOf(String field) {
