@@ -1,66 +1,47 @@
 /*
- * The button that spoils the newest rows, and then repairs them by the recipe of docs/replay.md.
+ * The button that spoils the newest rows, and then repairs them. The server knows the step, so it outlasts a reload.
  */
 
-import { $, count, get, notice, reason, say, send, serverTime } from "./page.js";
+import { $, get, notice, reason, say, send } from "./page.js";
 
-const ROUTE = "actuator/mqtt/default/routes/telemetry";
+/** The button's label and the notice at each step. */
+const STEPS = {
+	NONE: ["Spoil the newest rows", null],
+	SPOILED: ["Replay the spoiled rows",
+		"Some rows have a thousandth of their value, as after a bug. The inbox still has their messages."],
+	REPLAYING: ["Continue the repair", "The repair is unfinished: the spoiled rows are not deleted yet. Do not resume the route yourself."],
+	DELETED: ["Continue the repair", "The repair is unfinished: the spoiled rows are deleted, and come back when the route resumes."]
+};
 
-const SPAN = 30_000;
+let step;
 
-/** The time from which rows are spoiled, or null. */
-let from = null;
+/** Counts the starts and ends of presses, so it is odd during one. An answer from before a press is out of date. */
+let changes = 0;
 
-/** The answer to a stored replay whose route is not resumed yet, or null. */
-let stored = null;
-
-let busy = false;
-
-async function spoil() {
-	const since = new Date(serverTime() - SPAN).toISOString();
-	await send("PUT", `spoiled-rows?from=${since}`);
-	from = since;
-	return "The rows of the last 30 seconds have a thousandth of their value, as after a bug. The inbox still has their messages.";
+/** A message stays until the step changes. */
+function show(status) {
+	const [label, text] = STEPS[status.step];
+	step = status.step;
+	say($("replay"), label);
+	$("replay").ariaDisabled = null;
+	notice($("replay-notice"), status.message ?? text);
 }
 
-/** The count and its token come as a refusal. */
-function countMessages() {
-	return send("POST", `${ROUTE}/replay`, { from }).catch((failure) => failure.answer?.confirm ? failure.answer : Promise.reject(failure));
-}
-
-async function storeReplay() {
-	// Fails without a retention, before the route is paused.
-	await countMessages();
-	await send("POST", `${ROUTE}/pause`);
-	while ((await get(`${ROUTE}/backlog?limit=1`)).running > 0) {
-		await new Promise((resolve) => setTimeout(resolve, 200));
+export async function showRepair() {
+	const before = changes;
+	// The other requests of the page tell why there is no answer.
+	const status = await get("spoiled-rows").catch(() => null);
+	if (status && status.step !== step && changes === before && changes % 2 === 0) {
+		show(status);
 	}
-	const { confirm } = await countMessages();
-	return send("POST", `${ROUTE}/replay`, { from, confirm });
 }
 
-/** Deletes only the rows that the stored replay brings back. */
-async function replay() {
-	stored ??= await storeReplay();
-	// A resume that seems to fail may have taken effect, and a second deletion would then lose replayed rows.
-	if (stored.oldestKept && !stored.deleted) {
-		await send("DELETE", `spoiled-rows?from=${stored.beforeOldestKept ? stored.oldestKept : from}`);
-		stored.deleted = true;
+$("replay").addEventListener("click", async () => {
+	if (!step || changes % 2 === 1) {
+		return;
 	}
-	await send("POST", `${ROUTE}/resume`);
-	const messages = count(stored.count);
-	from = stored = null;
-	return `The spoiled rows are deleted, and the route handles ${messages} messages again.`;
-}
-
-export function startReplay() {
-	$("replay").addEventListener("click", async () => {
-		if (busy) {
-			return;
-		}
-		busy = true;
-		notice($("replay-notice"), await (from ? replay() : spoil()).catch((failure) => `Press the button again. It has failed: ${reason(failure)}.`));
-		say($("replay"), from ? "Replay the spoiled rows" : "Spoil the newest rows");
-		busy = false;
-	});
-}
+	changes++;
+	show(await send((step === "NONE") ? "PUT" : "DELETE", "spoiled-rows")
+		.catch((failure) => failure.answer?.step ? failure.answer : { step, message: `The request has failed: ${reason(failure)}.` }));
+	changes++;
+});

@@ -7,7 +7,7 @@ import { draw, swatch } from "./chart.js";
 import { showDatabase, showInbox } from "./database.js";
 import { startDevice } from "./device.js";
 import { $, element, get, keep, notice, reason, say, serverTime, time } from "./page.js";
-import { startReplay } from "./replay.js";
+import { showRepair } from "./replay.js";
 
 const EVERY = 1_000;
 
@@ -140,7 +140,7 @@ async function repeat(task) {
 new ResizeObserver(showChart).observe($("chart-frame"));
 document.querySelector("details").addEventListener("toggle", showTable);
 startDevice();
-startReplay();
 repeat(readings);
 repeat(showInbox);
 repeat(showDatabase);
+repeat(showRepair);

@@ -96,52 +96,6 @@ class PageTests {
 	}
 
 	@Test
-	void aReplayRepairsSpoiledRows(@Autowired JdbcClient jdbc) {
-		String tile = "#sites li[data-site='vault']";
-		String values = "select celsius from reading where site = 'vault'";
-		ConsolePage page = new ConsolePage(this.browser);
-		this.template.publish("sensors/vault/temperature", "{\"id\": \"v1\", \"celsius\": 500}").join();
-		page.awaitText(tile, "500.0");
-		press("#replay");
-		await().atMost(PATIENCE).until(() -> page.text(tile).startsWith("vault 0.5"));
-		assertThat(jdbc.sql(values).query(Double.class).list()).containsExactly(0.5);
-
-		// A refused replay must not cost the rows.
-		failOnce("confirm", 409, false);
-		page.press(".buttons", "", "Replay the spoiled rows");
-		page.awaitText("#replay-notice", "HTTP 409");
-		assertThat(jdbc.sql(values).query(Double.class).list()).containsExactly(0.5);
-
-		// The resume takes effect, but its answer is lost.
-		failOnce("/resume", 502, true);
-		page.press(".buttons", "", "Replay the spoiled rows");
-		page.awaitText("#replay-notice", "HTTP 502");
-		page.awaitText(tile, "500.0");
-
-		page.press(".buttons", "", "Replay the spoiled rows");
-		page.awaitText("#replay-notice", "messages again");
-		assertThat(jdbc.sql(values).query(Double.class).list()).containsExactly(500.0);
-		page.awaitText(tile, "500.0");
-	}
-
-	/** Answers the page's next request whose path or body has the text with an error. */
-	private void failOnce(String text, int status, boolean takesEffect) {
-		this.browser.executeScript("""
-				const [text, status, takesEffect] = arguments;
-				const real = window.fetch;
-				window.fetch = async (path, options) => {
-					if (!`${path} ${options?.body}`.includes(text)) {
-						return real(path, options);
-					}
-					window.fetch = real;
-					if (takesEffect) {
-						await real(path, options);
-					}
-					return new Response("{}", { status });
-				};""", text, status, takesEffect);
-	}
-
-	@Test
 	void goesOnWithTime() {
 		await().atMost(PATIENCE).until(() -> points() > 0);
 		long before = points();

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.sample.telemetry;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 
 import io.gobridge.mqtt.actuate.MqttEndpoint;
 import io.gobridge.mqtt.publish.MqttTemplate;
@@ -18,13 +19,15 @@ import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.web.client.RestClient;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests that a restart of the sample stores the readings that the previous run left in
- * its inbox.
+ * Tests that a restart of the sample continues with the backlog and the spoiled rows that
+ * the previous run has left.
  */
 @Tag("slow")
 class RestartTests {
@@ -54,6 +57,29 @@ class RestartTests {
 				assertThat(session(second).at("/routes/0/duplicates").asInt()).isEqualTo(3);
 			});
 		}
+	}
+
+	@Test
+	void theNextRunRepairsTheSpoiledRows(@TempDir Path store) {
+		try (ConfigurableApplicationContext first = start(store)) {
+			first.getBean(MqttTemplate.class)
+				.publish("sensors/vault/temperature", "{\"id\": \"v1\", \"celsius\": 500}");
+			await().atMost(PATIENCE).until(() -> values(first).size() == 1);
+			first.getBean(SpoiledRows.class).spoil();
+		}
+		try (ConfigurableApplicationContext second = start(store)) {
+			assertThat(values(second)).containsExactly(0.5);
+			RestClient.create()
+				.delete()
+				.uri(second.getEnvironment().resolvePlaceholders("http://127.0.0.1:${local.server.port}/spoiled-rows"))
+				.retrieve()
+				.toBodilessEntity();
+			await().atMost(PATIENCE).untilAsserted(() -> assertThat(values(second)).containsExactly(500.0));
+		}
+	}
+
+	private static List<Double> values(ConfigurableApplicationContext context) {
+		return context.getBean(JdbcClient.class).sql("select celsius from reading").query(Double.class).list();
 	}
 
 	private static ConfigurableApplicationContext start(Path store) {
