@@ -43,7 +43,7 @@ final class BulkComparison {
 			Instant from = Instant.now();
 			double backlog = route.timeBacklog(1, messages);
 			table.verifyAndClear(messages);
-			double replay = route.timeReplay(from, route.countReplay(from), messages);
+			double replay = route.timeReplay(route.countReplay(from), messages);
 			table.verifyAndClear(messages);
 			double discard = route.timeDiscard(messages);
 			double redrive = route.timeRedrive(messages);

@@ -24,6 +24,9 @@ final class OperatedRoute {
 
 	private final String path;
 
+	/** The fields of the last count of a replay. */
+	private String range = "";
+
 	OperatedRoute(Deployment deployment, Ingest ingest) throws Exception {
 		this.deployment = deployment;
 		this.fleet = Fleet.healthy(ingest, 1);
@@ -47,15 +50,20 @@ final class OperatedRoute {
 		this.deployment.awaitAlarms();
 	}
 
-	/** Returns the answer to the first request of a replay. */
+	/** Returns the answer to the first request of a replay that ends now. */
 	JsonNode countReplay(Instant from) throws Exception {
-		return post(this.path + "replay", "{\"from\": \"" + from + "\"}");
+		return countReplay(from, Instant.now());
 	}
 
-	/** Times a replay from the request that confirms it. */
-	double timeReplay(Instant from, JsonNode counted, int messages) throws Exception {
+	JsonNode countReplay(Instant from, Instant until) throws Exception {
+		this.range = "{\"from\": \"" + from + "\", \"until\": \"" + until + "\"";
+		return post(this.path + "replay", this.range + "}");
+	}
+
+	/** Times the replay that was counted last, from the request that confirms it. */
+	double timeReplay(JsonNode counted, int messages) throws Exception {
 		double seconds = timeRows(messages, this.path + "replay",
-				"{\"from\": \"" + from + "\", \"confirm\": " + counted.required("confirm") + "}");
+				this.range + ", \"confirm\": " + counted.required("confirm") + "}");
 		Await.until("the end of the replay", this::hasNoOperation);
 		return seconds;
 	}

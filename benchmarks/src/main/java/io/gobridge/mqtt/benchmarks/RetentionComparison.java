@@ -20,6 +20,9 @@ final class RetentionComparison {
 	/** A replay has this fraction of the kept messages. */
 	private static final int REPLAYED_PART = 5;
 
+	/** The inbox grows by this factor between two replays of one range. */
+	private static final int GROWTH = 10;
+
 	private final Testbed testbed;
 
 	private final RateRounds rounds;
@@ -50,11 +53,7 @@ final class RetentionComparison {
 		for (Deployment deployment : all) {
 			this.testbed.note("Sending %,d messages to %s", kept, deployment.setup().name());
 			deployment.stopKeyCleaner();
-			for (int sent = 0; sent < kept; sent += part) {
-				long before = deployment.stored();
-				deployment.publisher().flood(FLEET, part, RateTrack.AHEAD, () -> deployment.stored() - before);
-				deployment.table().verifyAndClear(part);
-			}
+			fill(deployment, Math.max(1, kept / GROWTH / Ingest.BATCH_SIZE) * Ingest.BATCH_SIZE);
 		}
 		for (int round = 0; round < this.testbed.options().kills(); round++) {
 			for (Deployment deployment : all) {
@@ -70,6 +69,40 @@ final class RetentionComparison {
 		}
 	}
 
+	/** Sends the kept messages, and replays the first step before and after the others. */
+	private void fill(Deployment deployment, int step) throws Exception {
+		Instant from = Instant.now();
+		flood(deployment, step);
+		Instant until = Instant.now();
+		double alone = deployment.setup().keeps() ? timeRange(deployment, from, until, step) : 0;
+		for (int i = 1; i < GROWTH; i++) {
+			flood(deployment, step);
+		}
+		if (deployment.setup().keeps()) {
+			this.figures.add("Time of a replay with ten times the kept messages, %", deployment,
+					100 * timeRange(deployment, from, until, step) / alone);
+		}
+	}
+
+	private static void flood(Deployment deployment, int messages) throws Exception {
+		long before = deployment.stored();
+		deployment.publisher().flood(FLEET, messages, RateTrack.AHEAD, () -> deployment.stored() - before);
+		deployment.table().verifyAndClear(messages);
+	}
+
+	/** The median time of both requests and the replay. */
+	private double timeRange(Deployment deployment, Instant from, Instant until, int messages) throws Exception {
+		OperatedRoute route = new OperatedRoute(deployment, Ingest.BATCH);
+		double[] seconds = new double[this.testbed.options().common().runs()];
+		for (int round = 0; round < seconds.length; round++) {
+			long start = System.nanoTime();
+			JsonNode counted = route.countReplay(from, until);
+			seconds[round] = OperatedRoute.secondsSince(start) + route.timeReplay(counted, messages);
+			deployment.table().verifyAndClear(messages);
+		}
+		return Spread.of(seconds).median();
+	}
+
 	private void compareReplay(Deployment deployment, int messages) throws Exception {
 		OperatedRoute route = new OperatedRoute(deployment, Ingest.BATCH);
 		Instant from = Instant.now();
@@ -80,7 +113,7 @@ final class RetentionComparison {
 		long start = System.nanoTime();
 		JsonNode counted = route.countReplay(from);
 		this.figures.add("Count of the replay, s", deployment, OperatedRoute.secondsSince(start));
-		double replay = route.timeReplay(from, counted, messages);
+		double replay = route.timeReplay(counted, messages);
 		deployment.table().verify(messages);
 		deployment.table().clearReadings();
 
