@@ -93,7 +93,7 @@ public final class LogRecovery<O extends RecordOwner> {
 			Path file = Segment.path(directory, first);
 			boolean mergedIntoPrevious = first <= last;
 			if (mergedIntoPrevious || (!files.contains(first) && Files.exists(InboxLog.finishedMarker(file)))) {
-				if (known != null && !mergedIntoPrevious) {
+				if (known != null) {
 					this.log.owners.lost(known.latest());
 				}
 				this.log.discard(file);
@@ -138,6 +138,10 @@ public final class LogRecovery<O extends RecordOwner> {
 			}
 			synced = known.length;
 			segment.adoptions.putAll(known.adoptions);
+		}
+		else if (known != null) {
+			// The checkpoint does not know which kept records the rewrite has dropped.
+			this.log.owners.lost(known.latest());
 		}
 		try {
 			cutTornTail(segment, synced);

@@ -30,6 +30,7 @@ final class ReplayRounds {
 	/** The key in {@link #begun} that applies to all routes. */
 	static final String ALL_ROUTES = "";
 
+	/** Replays outlast the retention, since dead letters and their keys do. */
 	private static final int MAX_ROUNDS = 64;
 
 	/** For each route, the latest arrival of a message that it may have begun. */
@@ -59,17 +60,6 @@ final class ReplayRounds {
 
 	void remove(long replay) {
 		this.rounds.removeIf((round) -> round.replay == replay);
-	}
-
-	boolean isAnyBefore(long time) {
-		return !this.rounds.isEmpty() && this.rounds.getFirst().replay < time;
-	}
-
-	/**
-	 * Forgets the replays that began before a time, and returns whether there were any.
-	 */
-	boolean removeBefore(long time) {
-		return this.rounds.removeIf((round) -> round.replay < time);
 	}
 
 	/** The number of the latest replay that covers a message of a route, if any. */

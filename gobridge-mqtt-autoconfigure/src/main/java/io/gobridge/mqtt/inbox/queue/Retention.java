@@ -155,17 +155,7 @@ public final class Retention {
 			rewrite(first);
 			return true;
 		}
-		if (this.kept.rounds.isAnyBefore(cutoff) && this.kept.rounds.removeBefore(Math.min(cutoff, oldestBacklog()))) {
-			this.log.markDirty();
-		}
 		return matchRedriven() | storeNotes();
-	}
-
-	private long oldestBacklog() {
-		return this.queues.backlogs()
-			.stream()
-			.mapToLong((backlog) -> backlog.oldest().toEpochMilli())
-			.reduce(Long.MAX_VALUE, Math::min);
 	}
 
 	/** Takes a step of the search for redriven messages, once they have piled up. */
