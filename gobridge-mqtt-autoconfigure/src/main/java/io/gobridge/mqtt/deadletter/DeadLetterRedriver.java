@@ -233,7 +233,7 @@ final class DeadLetterRedriver {
 					"Field 'payload' has " + correction.payload().length + " bytes, but session '" + session
 							+ "' takes " + redrive.maxPayloadSize() + " at most (session.max-payload-size)");
 		}
-		return begin(redrive, (correction != null) ? deadLetter.corrected(correction) : deadLetter).handle(
+		return begin(redrive, deadLetter, correction).handle(
 				(handled, thrown) -> (thrown != null) ? new Attempt(failed(deadLetter, thrown), Futures.unwrap(thrown))
 						: new Attempt(new RedriveResult(id, Outcome.HANDLED, null, null), null));
 	}
@@ -293,9 +293,11 @@ final class DeadLetterRedriver {
 		return result;
 	}
 
-	private static CompletableFuture<Void> begin(Redrive redrive, DeadLetter deadLetter) {
+	private static CompletableFuture<Void> begin(Redrive redrive, DeadLetter deadLetter,
+			@Nullable Correction correction) {
 		try {
-			return redrive.redrive(deadLetter);
+			return (correction != null) ? redrive.redrive(deadLetter.corrected(correction), deadLetter)
+					: redrive.redrive(deadLetter);
 		}
 		catch (RuntimeException ex) {
 			return CompletableFuture.failedFuture(ex);

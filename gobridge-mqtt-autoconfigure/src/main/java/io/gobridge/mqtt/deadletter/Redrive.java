@@ -24,6 +24,16 @@ public interface Redrive {
 	CompletableFuture<Void> redrive(DeadLetter deadLetter);
 
 	/**
+	 * Like {@link #redrive}, with another payload.
+	 * @param corrected the dead letter with that payload
+	 * @param stored the dead letter as its store has it
+	 * @return as for {@link #redrive}
+	 */
+	default CompletableFuture<Void> redrive(DeadLetter corrected, DeadLetter stored) {
+		return redrive(corrected);
+	}
+
+	/**
 	 * Gives up a redrive that has not ended, so that it fails and its route continues.
 	 * Does not block. By default it does nothing.
 	 * @param deadLetter the identifier of the dead letter

@@ -16,6 +16,11 @@ record SessionRedrive(SessionAssembly session) implements Redrive {
 
 	@Override
 	public CompletableFuture<Void> redrive(DeadLetter deadLetter) {
+		return redrive(deadLetter, deadLetter);
+	}
+
+	@Override
+	public CompletableFuture<Void> redrive(DeadLetter deadLetter, DeadLetter stored) {
 		AbandonedCalls.checkRedrive(deadLetter.id());
 		if (deadLetter.metadata().direction() == DeadLetterDirection.OUT) {
 			return UnsentDeadLetters.publish(deadLetter.delivery(), this.session.outbound.template);
@@ -26,7 +31,7 @@ record SessionRedrive(SessionAssembly session) implements Redrive {
 							+ "reached the ledger"));
 		}
 		return this.session.inbound.router
-			.redrive(deadLetter.id(), deadLetter.delivery(), deadLetter.metadata().route())
+			.redrive(deadLetter.id(), deadLetter.delivery(), stored.delivery(), deadLetter.metadata().route())
 			.exceptionallyCompose((failure) -> CompletableFuture.failedFuture(RedriveSource.explain(failure)));
 	}
 

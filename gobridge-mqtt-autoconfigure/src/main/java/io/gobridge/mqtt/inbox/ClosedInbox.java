@@ -29,7 +29,6 @@ import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.store.StoreDirectory;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An inbox that no session has open, such as that of a renamed session. Its methods wait
@@ -75,9 +74,9 @@ public final class ClosedInbox implements AutoCloseable {
 
 	/**
 	 * When a {@link #scrub} may have something to remove; {@link Instant#MAX} if never.
-	 * @param retention how long handled messages are kept, or {@code null} for not at all
 	 */
-	public Instant scrubDue(@Nullable Duration retention) {
+	public Instant scrubDue() {
+		Duration retention = this.queues.kept().lastRetention();
 		if (!this.log.stale().unscrubbed().isEmpty()) {
 			return Instant.EPOCH;
 		}
@@ -86,20 +85,21 @@ public final class ClosedInbox implements AutoCloseable {
 			.stream()
 			.filter(this.log::keeps)
 			.findFirst()
-			.map((oldest) -> (retention != null) ? Instant.ofEpochMilli(oldest.earliest()).plus(retention)
-					: Instant.EPOCH)
+			.map((oldest) -> (retention != null) ? Instant.ofEpochMilli(oldest.earliest()).plus(retention) : null)
 			.orElse(Instant.MAX);
 	}
 
 	/**
 	 * Removes the bytes that a running inbox would remove: those of expired, discarded
-	 * and given-up messages. The backlog stays.
+	 * and given-up messages. The backlog stays, and so do the handled messages of a
+	 * retention that is unknown.
 	 * @param ago tells the arrival time of a message of an age
 	 * @param wanted asked before each rewrite, so that a session can have its inbox back
 	 */
-	public void scrub(@Nullable Duration retention, Function<Duration, Instant> ago, BooleanSupplier wanted) {
+	public void scrub(Function<Duration, Instant> ago, BooleanSupplier wanted) {
+		Duration retention = this.queues.kept().lastRetention();
 		try {
-			if (this.queues.keptFrom() != OwnerTable.KEEPS_NONE) {
+			if (retention != null) {
 				Retention expiry = new Retention(this.log, this.queues, retention, ago, false, () -> {
 				});
 				while (wanted.getAsBoolean() && expiry.advance()) {

@@ -3,9 +3,7 @@ package io.gobridge.mqtt.engine.inventory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,15 +24,12 @@ import io.gobridge.mqtt.runtime.ClockSteps;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.store.Scrubbing;
 import io.gobridge.mqtt.store.StoreDirectory;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * {@linkplain ClosedInbox#scrub Scrubs} the inboxes that this application's removed
- * sessions have left, on disk and in databases. The retention of a removed session is not
- * stored, so the longest retention that is configured now applies. For one thread at a
- * time.
+ * sessions have left, on disk and in databases. For one thread at a time.
  */
 final class LeftInboxScrubber {
 
@@ -122,10 +117,10 @@ final class LeftInboxScrubber {
 		BooleanSupplier wanted = () -> !isInUse(inbox)
 				&& this.inventory.stores().stream().noneMatch(RecordStore::isAwaited);
 		if (session != null && this.inventory.hasProvider()) {
-			this.inboxes.directories().exclusively(inbox, () -> scrub(inbox, session, wanted));
+			this.inboxes.directories().exclusively(inbox, () -> scrub(inbox, wanted));
 		}
 		else {
-			scrub(inbox, null, wanted);
+			scrub(inbox, wanted);
 		}
 	}
 
@@ -137,24 +132,23 @@ final class LeftInboxScrubber {
 		if (due == null) {
 			due = catalog.read(inbox.identity(), (directory) -> {
 				try (ClosedInbox closed = settings().openInbox(directory)) {
-					return closed.scrubDue(retentionOf(session));
+					return closed.scrubDue();
 				}
 			});
 			this.dueInDatabase.put(inbox, due);
 		}
 		if (isPast(due) && wanted.getAsBoolean()) {
-			catalog.former(inbox.identity()).borrow(inbox.lease(), (directory) -> scrub(directory, session, wanted));
+			catalog.former(inbox.identity()).borrow(inbox.lease(), (directory) -> scrub(directory, wanted));
 		}
 	}
 
-	private void scrub(Path inbox, @Nullable String provided, BooleanSupplier wanted) {
+	private void scrub(Path inbox, BooleanSupplier wanted) {
 		if (!wanted.getAsBoolean() || !Inbox.needsOpening(inbox)) {
 			return;
 		}
 		try (ClosedInbox closed = settings().openInbox(inbox)) {
-			if (isPast(closed.scrubDue(retentionOf(provided)))) {
-				closed.scrub(retentionOf(provided), this.steps::ago,
-						() -> !this.stopped.getAsBoolean() && wanted.getAsBoolean());
+			if (isPast(closed.scrubDue())) {
+				closed.scrub(this.steps::ago, () -> !this.stopped.getAsBoolean() && wanted.getAsBoolean());
 			}
 		}
 	}
@@ -165,14 +159,6 @@ final class LeftInboxScrubber {
 
 	private EngineSettings settings() {
 		return this.sessions.getLast().settings();
-	}
-
-	private @Nullable Duration retentionOf(@Nullable String provided) {
-		return this.sessions.stream()
-			.filter((own) -> provided == null || !this.inventory.hasProvider() || own.settings().provided())
-			.flatMap((own) -> Stream.ofNullable(own.settings().router().inbox().retention()))
-			.max(Comparator.naturalOrder())
-			.orElse(null);
 	}
 
 	private void attempt(Object inbox, Work work) {

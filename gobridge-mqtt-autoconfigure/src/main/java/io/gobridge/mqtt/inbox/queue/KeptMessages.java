@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.inbox.queue;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -47,6 +48,9 @@ public final class KeptMessages {
 	 */
 	private long expiriesNotedFrom = Long.MAX_VALUE;
 
+	/** The retention in milliseconds that the inbox last ran with, or negative. */
+	long period = -1;
+
 	/** Finds a queue by its number. */
 	private final LongFunction<@Nullable InboxQueue> queues;
 
@@ -92,6 +96,11 @@ public final class KeptMessages {
 		}
 		this.gaps.close(before);
 		this.expiriesNotedFrom = Math.min(this.expiriesNotedFrom, sequence);
+	}
+
+	/** The retention that the inbox last ran with, or {@code null} if it is unknown. */
+	public @Nullable Duration lastRetention() {
+		return (this.period >= 0 && this.from != OwnerTable.KEEPS_NONE) ? Duration.ofMillis(this.period) : null;
 	}
 
 	/** Records that messages up to now are missing, as after an import. */
@@ -272,7 +281,7 @@ public final class KeptMessages {
 
 	/** Writes the end of a checkpoint, which releases without a history do not read. */
 	void writeHistory(FieldWriter checkpoint) {
-		this.gaps.write(checkpoint.writeInt(HISTORY_FORMAT).writeLong(this.expiriesNotedFrom));
+		this.gaps.write(checkpoint.writeInt(HISTORY_FORMAT).writeLong(this.period).writeLong(this.expiriesNotedFrom));
 		this.rounds.write(checkpoint, this.gaps.common());
 		checkpoint.writeInt(this.redriven.size());
 		this.redriven.forEach((message) -> message.write(checkpoint));
@@ -283,6 +292,7 @@ public final class KeptMessages {
 	/** Without a history that it can read, the inbox has a gap until it is opened. */
 	void readHistory(FieldReader checkpoint) {
 		if (checkpoint.hasRemaining() && checkpoint.readInt() == HISTORY_FORMAT) {
+			this.period = checkpoint.readLong();
 			this.expiriesNotedFrom = checkpoint.readLong();
 			this.gaps.read(checkpoint);
 			this.rounds.read(checkpoint);

@@ -85,6 +85,7 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 		this.cursor = new BacklogCursor(order.selection(), 0);
 		if (order.erases()) {
 			this.cursor.includeErased(queues);
+			queues.kept().rounds.erase(Objects.requireNonNull(order.selection().topicFilter()));
 		}
 	}
 

@@ -62,6 +62,12 @@ final class ReplayRounds {
 		this.rounds.removeIf((round) -> round.replay == replay);
 	}
 
+	/** Forgets the replays of erased topics, whose filters may name a device. */
+	void erase(TopicFilter erased) {
+		this.rounds
+			.removeIf((round) -> round.selection.topicFilter() != null && erased.covers(round.selection.topicFilter()));
+	}
+
 	/** The number of the latest replay that covers a message of a route, if any. */
 	long replayOf(Set<String> ids, MqttDelivery message) {
 		long latest = Replayable.replayOf(message);

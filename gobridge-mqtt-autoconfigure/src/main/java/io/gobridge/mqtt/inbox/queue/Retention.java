@@ -83,6 +83,7 @@ public final class Retention {
 		this.kept = queues.kept();
 		this.period = (period != null) ? Collections.min(List.of(period, ChronoUnit.MILLENNIA.getDuration())).toMillis()
 				: 0;
+		this.kept.period = this.period;
 		this.ago = ago;
 		this.rewritten = rewritten;
 		if (this.period == 0 || (log.segments().isEmpty() && log.nextSequence() > 1)) {

@@ -43,6 +43,9 @@ public final class RedriveSource implements Settlement, Recovery {
 	/** The id of the dead letter or the stored retry. */
 	private final String id;
 
+	/** The message before any correction, by which the inbox knows it. */
+	private final MqttDelivery stored;
+
 	private final RouteDispatch dispatch;
 
 	private final CallRunner runner;
@@ -57,8 +60,9 @@ public final class RedriveSource implements Settlement, Recovery {
 
 	private volatile @Nullable AbandonedRedriveException abandonment;
 
-	private RedriveSource(RouteDispatch dispatch, OpenRedeliveries open, String id, MqttDelivery delivery, int attempts,
-			Origin origin) {
+	private RedriveSource(RouteDispatch dispatch, OpenRedeliveries open, String id, MqttDelivery delivery,
+			MqttDelivery stored, int attempts, Origin origin) {
+		this.stored = stored;
 		this.open = open;
 		this.id = id;
 		this.origin = origin;
@@ -76,7 +80,7 @@ public final class RedriveSource implements Settlement, Recovery {
 	 * @return completes when all routes that got the message have succeeded
 	 */
 	public static CompletableFuture<Void> begin(OpenRedeliveries open, String id, MqttDelivery delivery,
-			@Nullable String route, List<RouteDispatch> matching) {
+			MqttDelivery stored, @Nullable String route, List<RouteDispatch> matching) {
 		Optional<RedriveException> paused = pausedRefusal(route, matching);
 		if (paused.isPresent()) {
 			return CompletableFuture.failedFuture(paused.get());
@@ -90,7 +94,7 @@ public final class RedriveSource implements Settlement, Recovery {
 							: "No running route wants topic '" + LogText.escaped(delivery.topic()) + "'"));
 		}
 		List<RedriveSource> all = routes.stream()
-			.map((taker) -> new RedriveSource(taker, open, id, delivery, 0, Origin.REDRIVE))
+			.map((taker) -> new RedriveSource(taker, open, id, delivery, stored, 0, Origin.REDRIVE))
 			.toList();
 		return CompletableFuture.allOf(all.stream().map(RedriveSource::offer).toArray(CompletableFuture[]::new))
 			.exceptionallyCompose((failure) -> CompletableFuture.failedFuture(abandonmentOr(failure, all)));
@@ -144,7 +148,7 @@ public final class RedriveSource implements Settlement, Recovery {
 	 */
 	public static CompletableFuture<Void> begin(OpenRedeliveries open, String id, MqttDelivery delivery, int attempts,
 			RouteDispatch taker) {
-		return new RedriveSource(taker, open, id, delivery, attempts, Origin.STORED_RETRY).offer();
+		return new RedriveSource(taker, open, id, delivery, delivery, attempts, Origin.STORED_RETRY).offer();
 	}
 
 	/**
@@ -295,7 +299,7 @@ public final class RedriveSource implements Settlement, Recovery {
 	@Override
 	public void settledByRoute() {
 		this.dispatch.replays()
-			.redriven(this.routed.delivery())
+			.redriven(this.stored)
 			.whenComplete((none, failure) -> Futures.complete(this.handled, null, failure));
 	}
 

@@ -731,8 +731,14 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	 * and otherwise with what the handler threw
 	 */
 	public CompletableFuture<Void> redrive(String id, MqttDelivery delivery, @Nullable String route) {
+		return redrive(id, delivery, delivery, route);
+	}
+
+	/** The same for a message that may differ from the {@code stored} one. */
+	public CompletableFuture<Void> redrive(String id, MqttDelivery delivery, MqttDelivery stored,
+			@Nullable String route) {
 		List<RouteDispatch> matching = this.dispatcher.table().matching(delivery.topic(), route);
-		CompletableFuture<Void> handled = RedriveSource.begin(this.redeliveries, id, delivery,
+		CompletableFuture<Void> handled = RedriveSource.begin(this.redeliveries, id, delivery, stored,
 				RouteSuccessor.of(route, matching), isStopping() ? List.of() : matching);
 		if (!handled.isDone()) {
 			// A redrive needs no connection.

@@ -102,7 +102,8 @@ class RemovedSessionScrubbingTests {
 		this.sites.publish(HANDLED);
 		eventually().until(() -> this.sites.bean(Meters.class).handled);
 		this.sites.awaitBacklog("default", 0);
-		start(RETENTION);
+		// The other sessions have no retention.
+		start();
 
 		leap(Duration.ofHours(23));
 		assertThat(inboxBytes()).contains(HANDLED);

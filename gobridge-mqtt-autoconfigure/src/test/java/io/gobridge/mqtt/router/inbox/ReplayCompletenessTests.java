@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.router.inbox;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -120,6 +121,19 @@ class ReplayCompletenessTests extends ReplayFixture {
 		deploy(running("route", "a/#"));
 		assertThat(replayed("route")).hasSize(107);
 		assertThat(isComplete("route", this.start)).isTrue();
+	}
+
+	@Test
+	void erasureRemovesTheFilterOfAnEarlierReplay() {
+		deploy(running("route", "a/#"));
+		publish("a/17", "one");
+		replay(selection("route", "a/17").since(this.start));
+		settle();
+		discard("route", "a/17");
+		pass(Duration.ofMinutes(2));
+		for (String file : List.of("progress-0", "progress-1")) {
+			assertThat(inbox().resolve(file)).content(StandardCharsets.ISO_8859_1).doesNotContain("a/17");
+		}
 	}
 
 	@Test

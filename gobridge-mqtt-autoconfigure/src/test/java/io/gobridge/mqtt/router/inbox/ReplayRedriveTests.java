@@ -13,6 +13,7 @@ import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.harness.DeadLetterStores;
 import io.gobridge.mqtt.inbox.queue.BacklogOrder;
 import io.gobridge.mqtt.message.AckMode;
+import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
@@ -75,6 +76,19 @@ class ReplayRedriveTests extends ReplayFixture {
 			settle();
 		}
 		assertThat(this.letters).hasSize(4);
+	}
+
+	@Test
+	void correctedMessageComesAsItWasReceived() {
+		deploy(buggy("route"));
+		publish("a/1", "bad");
+		settle();
+		MqttDelivery stored = this.letters.getFirst().delivery();
+		this.router.redrive("id", delivered("a/1", "corrected", 1), stored, "route");
+		work();
+		this.broken = false;
+		assertThat(replayed("route")).containsExactly("bad");
+		assertThat(isComplete("route", this.start)).isTrue();
 	}
 
 	@Test

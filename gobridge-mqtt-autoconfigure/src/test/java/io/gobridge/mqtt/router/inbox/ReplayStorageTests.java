@@ -159,8 +159,8 @@ class ReplayStorageTests extends ReplayFixture {
 
 	/**
 	 * The route had handled "erased", and after the erasure "one" and "two". A replay of
-	 * those followed, and then the redrive of "redriven". The discard of "waiting" was
-	 * stored just before the crash, and spares handled messages.
+	 * those followed, also to the route "new", and then the redrive of "redriven". The
+	 * discard of "waiting" was stored just before the crash, and spares handled messages.
 	 */
 	@Test
 	void historyOfFormatOneIsContinued() throws IOException {
@@ -169,7 +169,8 @@ class ReplayStorageTests extends ReplayFixture {
 		Instant start = Instant.parse("2026-01-01T00:00:00Z");
 		Instant afterErasure = start.plusSeconds(3);
 		this.loop.advance(Duration.ofMinutes(1));
-		deploy(running("route", "a/#"));
+		deploy(running("route", "a/#"), running("new", "b"));
+		assertThat(isComplete("new", afterErasure)).as("without its filter").isFalse();
 		assertThat(control().orders().get(1).selection().topicFilter()).hasToString("a/+");
 		assertThat(isComplete("route", start)).isFalse();
 		assertThat(isComplete("route", afterErasure)).isTrue();
