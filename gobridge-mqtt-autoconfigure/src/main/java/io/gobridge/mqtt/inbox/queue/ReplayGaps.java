@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -59,9 +60,12 @@ final class ReplayGaps {
 		NavigableMap<Long, Long> gaps = this.byRoute.computeIfAbsent(route, (absent) -> new TreeMap<>());
 		gaps.merge(start, end, Math::max);
 		while (gaps.size() > MAX_GAPS) {
-			long closest = Collections.min(gaps.headMap(gaps.lastKey()).keySet(),
-					Comparator.comparingDouble((each) -> (double) gaps.ceilingKey(each + 1) - gaps.get(each)));
-			gaps.merge(closest, gaps.tailMap(closest, false).pollFirstEntry().getValue(), Math::max);
+			long closest = Collections
+				.min(gaps.headMap(gaps.lastKey()).entrySet(), Comparator.comparingDouble(
+						(gap) -> (double) Objects.requireNonNull(gaps.higherKey(gap.getKey())) - gap.getValue()))
+				.getKey();
+			gaps.merge(closest, Objects.requireNonNull(gaps.tailMap(closest, false).pollFirstEntry()).getValue(),
+					Math::max);
 		}
 	}
 
