@@ -69,7 +69,9 @@ final class RetentionComparison {
 		}
 	}
 
-	/** Sends the kept messages, and replays the first step before and after the others. */
+	/**
+	 * Sends the kept messages, and replays the first step before and after the others.
+	 */
 	private void fill(Deployment deployment, int step) throws Exception {
 		Instant from = Instant.now();
 		flood(deployment, step);

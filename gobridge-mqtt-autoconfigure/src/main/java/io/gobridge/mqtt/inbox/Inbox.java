@@ -230,7 +230,7 @@ public final class Inbox {
 		this.mayBeMarked = this.queues.keptFrom() != OwnerTable.KEEPS_NONE || settings.retention() != null;
 		this.retention = new Retention(this.log, this.queues, settings.retention(), settings.ago(),
 				this.journal.followsCrash(), this::rewritten);
-		this.replayNotes = new ReplayNotes(this.log, this.queues, new OperatorHost());
+		this.replayNotes = new ReplayNotes(this.log, this.queues, new OperatorHost(), this::checkpointNotes);
 		this.replays = new ReplayOperator(this.log, this.queues, this.scheduler, this.scanner, this.retention,
 				this.operator, new OperatorHost());
 		this.qos0Mark = new Qos0Mark(directory.path());
@@ -925,6 +925,14 @@ public final class Inbox {
 		}
 		this.health.checkDamage();
 		return false;
+	}
+
+	/** Writes one checkpoint file now, and leaves the other to the timer. */
+	private void checkpointNotes() throws IOException {
+		setTimer();
+		this.log.markDirty();
+		checkpoint();
+		this.log.markDirty();
 	}
 
 	private boolean isMostlyDeadLetters() {

@@ -217,10 +217,11 @@ final class StoreFile {
 	}
 
 	/**
-	 * Copies a part of the data, and syncs it so that the last step is short too.
+	 * Copies a part of the data.
+	 * @param sync whether to sync that part, so that the last step is short too
 	 * @return this file; or after the last step the copy, which has replaced it
 	 */
-	StoreFile continueCopy() throws IOException {
+	StoreFile continueCopy(boolean sync) throws IOException {
 		StoreFile target = Objects.requireNonNull(this.copy);
 		for (long copied = 0; copied < COPY_STEP && !this.uncopied.isEmpty(); copied += 64) {
 			Key next = this.uncopied.removeFirst();
@@ -233,7 +234,9 @@ final class StoreFile {
 		if (!target.pending.isEmpty()) {
 			target.append();
 		}
-		target.channel.force(true);
+		if (sync || this.uncopied.isEmpty()) {
+			target.channel.force(true);
+		}
 		if (!this.uncopied.isEmpty()) {
 			return this;
 		}

@@ -384,7 +384,7 @@ final class StoreWorker {
 				open.dropCopy();
 			}
 			else if (open.isCopying() || open.beginCopy()) {
-				this.file = open.continueCopy();
+				this.file = open.continueCopy(true);
 			}
 		}
 		catch (IOException | RuntimeException | Error ex) {
@@ -427,7 +427,7 @@ final class StoreWorker {
 			return false;
 		}
 		while (open.isCopying()) {
-			this.file = open.continueCopy();
+			this.file = open.continueCopy(false);
 		}
 		this.compactAt = COMPACT_FROM;
 		return true;

@@ -22,7 +22,9 @@ public interface OperatedRoutes {
 	/** Like {@link #withdraw}, for messages that are not discarded. */
 	Set<Long> takeBack(String route, LongPredicate chosen);
 
-	/** Whether a paused route still has dead letters or stored retries to finish. */
+	/**
+	 * Whether a paused route has begun a dead letter or stored retry that is unfinished.
+	 */
 	boolean finishesRedrives(String route);
 
 	void discarded(long messages);

@@ -25,12 +25,16 @@ public final class ReplayNotes {
 
 	private final BacklogOperator.Host host;
 
+	private final ProgressJournal.Checkpoint checkpoint;
+
 	/** The notes that wait for a checkpoint. */
 	private final List<CompletableFuture<Boolean>> unstored = new ArrayList<>();
 
 	private final AtomicInteger unfinished = new AtomicInteger();
 
-	public ReplayNotes(InboxLog<InboxQueue> log, QueueTable queues, BacklogOperator.Host host) {
+	public ReplayNotes(InboxLog<InboxQueue> log, QueueTable queues, BacklogOperator.Host host,
+			ProgressJournal.Checkpoint checkpoint) {
+		this.checkpoint = checkpoint;
 		this.log = log;
 		this.kept = queues.kept();
 		this.host = host;
@@ -118,7 +122,7 @@ public final class ReplayNotes {
 		List<CompletableFuture<Boolean>> waiting = List.copyOf(this.unstored);
 		this.unstored.clear();
 		try {
-			this.host.checkpoint();
+			this.checkpoint.write();
 			waiting.forEach((note) -> note.complete(true));
 		}
 		catch (IOException | RuntimeException | OutOfMemoryError ex) {

@@ -40,10 +40,15 @@ public final class Retention {
 	private static final int MAX_NOTES = 1024;
 
 	/**
-	 * The same number while the segment has a backlog, whose expiry may add a note for
-	 * each record.
+	 * The same number for a while after the notes of a backlog were stored. Its expiry
+	 * may add a note for each record, and would rewrite one segment again and again.
 	 */
 	private static final int MAX_NOTES_IN_BACKLOG = 32 * MAX_NOTES;
+
+	private static final long BACKLOG_REST = Duration.ofSeconds(10).toMillis();
+
+	/** How long redriven messages collect for one search, unless they are many. */
+	private static final long MATCH_INTERVAL = Duration.ofMinutes(5).toMillis();
 
 	private final InboxLog<InboxQueue> log;
 
@@ -67,6 +72,11 @@ public final class Retention {
 	private long wantedSize;
 
 	private @Nullable RedriveMatch match;
+
+	/** When the last search began, or no redriven message was waiting. */
+	private long matchedAt;
+
+	private long backlogNotedAt;
 
 	private volatile @Nullable Instant oldest;
 
@@ -156,12 +166,18 @@ public final class Retention {
 			rewrite(first);
 			return true;
 		}
-		return matchRedriven() | storeNotes();
+		long now = cutoff(Duration.ZERO);
+		return matchRedriven(now) | storeNotes(now);
 	}
 
 	/** Takes a step of the search for redriven messages, once they have piled up. */
-	private boolean matchRedriven() throws IOException {
-		if (this.match == null && this.kept.redriven.size() > MAX_NOTES) {
+	private boolean matchRedriven(long now) throws IOException {
+		if (this.kept.redriven.isEmpty()) {
+			this.matchedAt = now;
+		}
+		if (this.match == null
+				&& (this.kept.redriven.size() > MAX_NOTES || Math.abs(now - this.matchedAt) > MATCH_INTERVAL)) {
+			this.matchedAt = now;
 			this.match = new RedriveMatch(this.queues, BacklogSelection.of("", null, null));
 		}
 		BacklogCursor.Step step = (this.match != null) ? this.match.advance(this.log, this.queues) : null;
@@ -172,16 +188,19 @@ public final class Retention {
 		return step != null && step != BacklogCursor.Step.AWAITS_REPAIR;
 	}
 
-	private boolean storeNotes() throws IOException {
+	private boolean storeNotes(long now) throws IOException {
 		Long noted = this.kept.firstNoteBeyond(MAX_NOTES);
 		if (noted == null) {
 			return false;
 		}
 		Map.Entry<Long, Segment<InboxQueue>> holder = this.log.segments().floorEntry(noted);
 		if (holder != null && holder.getValue().last() >= noted) {
-			if (holder.getValue().hasUnfinished((queue) -> true)
-					&& this.kept.firstNoteBeyond(MAX_NOTES_IN_BACKLOG) == null) {
-				return false;
+			if (holder.getValue().hasUnfinished((queue) -> true)) {
+				if (Math.abs(now - this.backlogNotedAt) < BACKLOG_REST
+						&& this.kept.firstNoteBeyond(MAX_NOTES_IN_BACKLOG) == null) {
+					return false;
+				}
+				this.backlogNotedAt = now;
 			}
 			rewrite(holder.getValue());
 		}

@@ -176,7 +176,7 @@ public final class RedriveSource implements Settlement, Recovery {
 
 	private CompletableFuture<Void> offer() {
 		this.open.add(this);
-		this.dispatch.redeliveries.incrementAndGet();
+		this.dispatch.redeliveries.add(this);
 		this.handled.whenComplete((none, failure) -> close());
 		if (!this.routed.lane().offer(this.routed)) {
 			this.routed.discarded();
@@ -190,7 +190,7 @@ public final class RedriveSource implements Settlement, Recovery {
 	 * acknowledge manually and then hang.
 	 */
 	private void close() {
-		this.dispatch.redeliveries.decrementAndGet();
+		this.dispatch.redeliveries.remove(this);
 		AbandonableCall call = this.routed.call();
 		if (call == null || call.isAbandoned()) {
 			this.open.remove(this);

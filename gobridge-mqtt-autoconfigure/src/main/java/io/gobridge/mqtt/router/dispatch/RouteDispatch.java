@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -17,6 +16,7 @@ import io.gobridge.mqtt.router.lane.Lane;
 import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.lane.Worker;
 import io.gobridge.mqtt.router.settlement.AnsweredRequests;
+import io.gobridge.mqtt.router.settlement.DeliveryState;
 import io.gobridge.mqtt.router.settlement.Settlement;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterStatistics;
@@ -68,8 +68,8 @@ public final class RouteDispatch {
 	/** Keeps a live message from passing those that move to the successor. */
 	private final Mutex handOver = new Mutex();
 
-	/** How many dead letters and stored retries the route has yet to finish. */
-	final AtomicInteger redeliveries = new AtomicInteger();
+	/** The dead letters and stored retries that the route has yet to finish. */
+	final OpenRedeliveries redeliveries = new OpenRedeliveries();
 
 	private volatile ReplayRecorder replays = ReplayRecorder.NONE;
 
@@ -152,9 +152,9 @@ public final class RouteDispatch {
 		return this.replays;
 	}
 
-	/** Whether a dead letter or stored retry waits in a lane, runs, or is being noted. */
-	public boolean hasRedeliveries() {
-		return this.redeliveries.get() > 0;
+	/** Whether a dead letter or stored retry is in a handler, or is being noted. */
+	public boolean hasBegunRedelivery() {
+		return this.redeliveries.all().stream().anyMatch((each) -> each.progress().state() != DeliveryState.QUEUED);
 	}
 
 	/** Has each batch check whether it can still grow. */

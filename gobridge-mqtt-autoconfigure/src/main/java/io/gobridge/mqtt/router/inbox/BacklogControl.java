@@ -336,7 +336,7 @@ public final class BacklogControl {
 		@Override
 		public boolean finishesRedrives(String route) {
 			return feedsOf(route).stream()
-				.anyMatch((feed) -> feed.dispatch.route().isPaused() && feed.dispatch.hasRedeliveries());
+				.anyMatch((feed) -> feed.dispatch.route().isPaused() && feed.dispatch.hasBegunRedelivery());
 		}
 
 		@Override

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.router.inbox;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -177,18 +178,36 @@ class ReplayRedriveTests extends ReplayFixture {
 	}
 
 	@Test
-	void manyRedrivesLeaveTheCheckpoint() {
+	void redriveThatWaitsInAPausedLaneDoesNotHoldUpAReplay() {
 		deploy(buggy("route"));
-		for (int i = 0; i < 1500; i++) {
+		publish("a/1", "one", "bad");
+		settle();
+		this.broken = false;
+		CompletableFuture<Void> redrive = this.router.redrive("id", this.letters.getFirst().delivery(), "route");
+		pause("route");
+		this.handled.clear();
+		assertThat(replay(all("route")).total()).isOne();
+		resume("route");
+		assertThat(redrive).isCompleted();
+		assertThat(this.handled).containsExactlyInAnyOrder("one", "bad");
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 200, 1500 })
+	void manyRedrivesLeaveTheCheckpoint(int messages) throws IOException {
+		deploy(buggy("route"));
+		for (int i = 0; i < messages; i++) {
 			receive("a/1", "bad " + i);
 			pass(Duration.ofMillis(i % 4 / 3));
 		}
 		settle();
 		this.broken = false;
 		this.letters.forEach((letter) -> this.router.redrive(letter.id(), letter.delivery(), "route"));
-		pass(Duration.ofSeconds(2));
-		assertThat(inbox().resolve("progress-0").toFile().length()).isLessThan(40_000);
-		assertThat(replayed("route")).hasSize(1500);
+		pass(Duration.ofMinutes(6));
+		// Zeros replace the rest of a longer checkpoint.
+		assertThat(Files.readString(inbox().resolve("progress-0"), StandardCharsets.ISO_8859_1).replace("\0", ""))
+			.hasSizeLessThan(1000);
+		assertThat(replayed("route")).hasSize(messages);
 	}
 
 	private void redrive(int letter, String route) {

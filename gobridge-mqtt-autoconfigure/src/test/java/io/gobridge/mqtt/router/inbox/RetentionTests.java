@@ -206,6 +206,21 @@ class RetentionTests extends ReplayFixture {
 	}
 
 	@Test
+	void largeBacklogThatHasExpiredStaysOutOfReplays() {
+		deploy(paused("route", "a/#"), paused("slow", "a/#"));
+		for (int i = 0; i < 5000; i++) {
+			receive("a/1", "", Duration.ofSeconds(5));
+			work();
+		}
+		pass(Duration.ofSeconds(6));
+		resume("route");
+		pass(Duration.ofMinutes(3));
+		deploy(running("route", "a/#"), paused("slow", "a/#"));
+		assertThat(replayable(all("route"))).isZero();
+		assertThat(this.handled).isEmpty();
+	}
+
+	@Test
 	void discardFreesTheRoomOfAFullInbox() {
 		deploy(paused("route", "a/#"));
 		fill(0);
