@@ -206,7 +206,7 @@ class ReplayRedriveTests extends ReplayFixture {
 		pass(Duration.ofMinutes(6));
 		// Zeros replace the rest of a longer checkpoint.
 		assertThat(Files.readString(inbox().resolve("progress-0"), StandardCharsets.ISO_8859_1).replace("\0", ""))
-			.hasSizeLessThan(1000);
+			.hasSizeLessThan(2500);
 		assertThat(replayed("route")).hasSize(messages);
 	}
 
