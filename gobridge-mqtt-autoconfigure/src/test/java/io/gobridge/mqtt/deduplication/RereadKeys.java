@@ -67,7 +67,7 @@ final class RereadKeys {
 
 	/** Messages of 1f792a52, which filled a property from any name with its letters. */
 	static final List<Case> NAMES = List.of(new Case("renamed", Counted.class, "payload.seq", "{'SEQ':7}"),
-			new Case("trailing", Counted.class, "payload.seq", "{'seq_':7}"),
+			new Case("trailing", MaybeCounted.class, "payload.seq", "{'seq_':7}"),
 			new Case("batch-trailing", Times.class, "{payload.id, payload.instant}",
 					"{'id':7,'instant_':1772359200123}"),
 			new Case("cbor-trailing", Times.class, "payload.instant", "{'Id':7,'instant-':1772359200123}"),
@@ -122,6 +122,10 @@ final class RereadKeys {
 	}
 
 	record Header(long id, Instant at) {
+	}
+
+	/** Beside {@code seq_}, a primitive would refuse the message. */
+	record MaybeCounted(Long seq) {
 	}
 
 	static class Counted {
