@@ -76,17 +76,18 @@ final class Repairs {
 		int number = InboxMessage.numberOf(letter.delivery());
 		String route = targetOf(letter, number);
 		this.violations.trace("redrive of ", this.messages.get(number), " to ", route);
-		process.router.redrive(letter.id(), letter.delivery(), route).whenComplete((none, failure) -> {
-			this.redriving.remove(letter.id(), process);
-			if (failure != null && Futures.unwrap(failure) instanceof UnnotedRedriveException) {
-				this.rules.mayRepeat(number);
-			}
-			else if (failure == null && this.run.process() == process && !this.run.isKilled()) {
-				this.violations.trace("the dead letter of ", this.messages.get(number), " is deleted");
-				this.failed.deleteLetter(letter);
-				this.run.note(InboxEvent.REDRIVEN);
-			}
-		});
+		process.router.redrive(letter.id(), letter.delivery(), letter.delivery(), route)
+			.whenComplete((none, failure) -> {
+				this.redriving.remove(letter.id(), process);
+				if (failure != null && Futures.unwrap(failure) instanceof UnnotedRedriveException) {
+					this.rules.mayRepeat(number);
+				}
+				else if (failure == null && this.run.process() == process && !this.run.isKilled()) {
+					this.violations.trace("the dead letter of ", this.messages.get(number), " is deleted");
+					this.failed.deleteLetter(letter);
+					this.run.note(InboxEvent.REDRIVEN);
+				}
+			});
 	}
 
 	/** Gives the dead letter of a removed route to another route. */

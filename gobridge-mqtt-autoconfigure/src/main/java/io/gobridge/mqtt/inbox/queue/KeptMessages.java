@@ -30,26 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeptMessages {
 
-	/** The version of the format of {@link #writeHistory}. */
-	private static final int HISTORY_FORMAT = 1;
-
-	final ReplayGaps gaps = new ReplayGaps();
-
-	final ReplayRounds rounds = new ReplayRounds();
-
-	final Adoptions adoptions = new Adoptions();
-
-	/** The redriven messages whose records have yet to be found. */
-	final List<Redriven> redriven = new ArrayList<>();
-
-	/**
-	 * From this sequence number on, a message that has expired unhandled has a note.
-	 * Earlier ones were kept without the history.
-	 */
-	private long expiriesNotedFrom = Long.MAX_VALUE;
-
-	/** The retention in milliseconds that the inbox last ran with, or negative. */
-	long period = -1;
+	final KeptHistory history;
 
 	/** Finds a queue by its number. */
 	private final LongFunction<@Nullable InboxQueue> queues;
@@ -72,6 +53,7 @@ public final class KeptMessages {
 	KeptMessages(LongFunction<@Nullable InboxQueue> queues, BacklogOrderBook orders) {
 		this.queues = queues;
 		this.orders = orders;
+		this.history = new KeptHistory(orders);
 	}
 
 	/** The first sequence number that is kept, or {@link OwnerTable#KEEPS_NONE}. */
@@ -84,33 +66,15 @@ public final class KeptMessages {
 		this.from = Math.min(this.from, sequence);
 	}
 
-	/**
-	 * Continues the history in a new run of the inbox.
-	 * @param sequence the run's first sequence number
-	 * @param before the last millisecond before the run
-	 * @param crashed whether the last run may not have stored which messages it has begun
-	 */
-	void resume(long sequence, long before, boolean crashed) {
-		if (crashed || this.gaps.common() == ReplayGaps.OPEN) {
-			this.rounds.begins(ReplayRounds.ALL_ROUTES, before + 1);
-		}
-		this.gaps.close(before);
-		this.expiriesNotedFrom = Math.min(this.expiriesNotedFrom, sequence);
-	}
-
 	/** The retention that the inbox last ran with, or {@code null} if it is unknown. */
 	public @Nullable Duration lastRetention() {
-		return (this.period >= 0 && this.from != OwnerTable.KEEPS_NONE) ? Duration.ofMillis(this.period) : null;
+		return (this.history.period >= 0 && this.from != OwnerTable.KEEPS_NONE) ? Duration.ofMillis(this.history.period)
+				: null;
 	}
 
 	/** Records that messages up to now are missing, as after an import. */
 	public void interrupt() {
-		this.gaps.addUntil(ReplayGaps.OPEN);
-	}
-
-	/** Whether a record without a note was handled, and has not expired unhandled. */
-	boolean notesExpiry(long sequence) {
-		return sequence >= this.expiriesNotedFrom;
+		this.history.gaps.addUntil(ReplayGaps.OPEN);
 	}
 
 	/** Stops keeping the records before a sequence number. */
@@ -191,20 +155,21 @@ public final class KeptMessages {
 	 */
 	void erase(InboxRecord<InboxQueue> record, TopicFilter filter, Predicate<InboxQueue> leaving) {
 		long time = record.receivedAt();
-		this.adoptions.routesOf(time, filter::intersects).forEach((route) -> this.gaps.add(route, time, time));
+		this.history.adoptions.routesOf(time, filter::intersects)
+			.forEach((route) -> this.history.gaps.add(route, time, time));
 		List<Note> notes = notesOf(record);
 		for (Note note : notes) {
 			if (note.fate == Fate.FINISHED && isHandledBy(Set.of(note.route), notes)) {
-				this.gaps.add(note.route, time, time);
+				this.history.gaps.add(note.route, time, time);
 			}
 		}
 		for (InboxQueue queue : record.unfinishedOwners()) {
 			QueueKey.Kind kind = queue.key.kind();
 			if (kind == QueueKey.Kind.ROUTE && !leaving.test(queue)) {
-				this.gaps.add(queue.key.route(), time, time);
+				this.history.gaps.add(queue.key.route(), time, time);
 			}
 			else if (kind == QueueKey.Kind.COVERED || kind == QueueKey.Kind.UNMATCHED) {
-				this.gaps.addUntil(time);
+				this.history.gaps.addUntil(time);
 			}
 		}
 		note(record.sequence(), Fate.ERASED, "");
@@ -243,7 +208,7 @@ public final class KeptMessages {
 			return null;
 		}
 		if (owners.isEmpty() && record.receivedAt() < this.expiredBefore) {
-			this.gaps.addUntil(record.receivedAt());
+			this.history.gaps.addUntil(record.receivedAt());
 			return null;
 		}
 		return record.with(owners, notes.stream().distinct().map(this::encode).toList());
@@ -276,35 +241,6 @@ public final class KeptMessages {
 			SequenceTable table = new SequenceTable(0);
 			table.addPacked(checkpoint.readBytes());
 			table.forEach((sequence) -> note(sequence, fate, route));
-		}
-	}
-
-	/** Writes the end of a checkpoint, which releases without a history do not read. */
-	void writeHistory(FieldWriter checkpoint) {
-		this.gaps.write(checkpoint.writeInt(HISTORY_FORMAT).writeLong(this.period).writeLong(this.expiriesNotedFrom));
-		this.rounds.write(checkpoint, this.gaps.common());
-		checkpoint.writeInt(this.redriven.size());
-		this.redriven.forEach((message) -> message.write(checkpoint));
-		this.orders.writeSparing(checkpoint);
-		this.adoptions.write(checkpoint, this.gaps.common());
-	}
-
-	/** Without a history that it can read, the inbox has a gap until it is opened. */
-	void readHistory(FieldReader checkpoint) {
-		if (checkpoint.hasRemaining() && checkpoint.readInt() == HISTORY_FORMAT) {
-			this.period = checkpoint.readLong();
-			this.expiriesNotedFrom = checkpoint.readLong();
-			this.gaps.read(checkpoint);
-			this.rounds.read(checkpoint);
-			for (int count = checkpoint.readInt(); count > 0; count--) {
-				this.redriven.add(Redriven.read(checkpoint));
-			}
-			this.orders.readSparing(checkpoint);
-			this.adoptions.read(checkpoint);
-			this.orders.all()
-				.forEach((order) -> this.rounds.selectionOf(order.startedAt().toEpochMilli())
-					.filter((selection) -> order.action() == BacklogOrder.Action.REPLAY)
-					.ifPresent(order::restore));
 		}
 	}
 

@@ -85,7 +85,7 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 		this.cursor = new BacklogCursor(order.selection(), 0);
 		if (order.erases()) {
 			this.cursor.includeErased(queues);
-			queues.kept().rounds.erase(Objects.requireNonNull(order.selection().topicFilter()));
+			queues.kept().history.rounds.erase(Objects.requireNonNull(order.selection().topicFilter()));
 		}
 	}
 
@@ -269,7 +269,7 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 				count(isOwn(record.queue) ? 1 : 0);
 			}
 			else if (this.order.erases()) {
-				this.queues.kept().gaps.add(route, record.receivedAt, record.receivedAt);
+				this.queues.kept().history.gaps.add(route, record.receivedAt, record.receivedAt);
 			}
 		}
 	}

@@ -215,17 +215,17 @@ public final class QueueTable implements OwnerTable<InboxQueue> {
 
 	@Override
 	public void writeEnd(FieldWriter checkpoint) {
-		this.kept.writeHistory(checkpoint);
+		this.kept.history.write(checkpoint);
 	}
 
 	@Override
 	public void readEnd(FieldReader checkpoint) {
-		this.kept.readHistory(checkpoint);
+		this.kept.history.read(checkpoint);
 	}
 
 	@Override
 	public void lost(long latestArrival) {
-		this.kept.gaps.addUntil(latestArrival);
+		this.kept.history.gaps.addUntil(latestArrival);
 	}
 
 	@Override

@@ -30,7 +30,7 @@ final class RedriveMatch implements BacklogCursor.Visitor {
 	/** Prepares the search for the messages that have arrived within a range. */
 	RedriveMatch(QueueTable queues, BacklogSelection range) {
 		this.kept = queues.kept();
-		for (Redriven message : this.kept.redriven) {
+		for (Redriven message : this.kept.history.redriven) {
 			if (range.overlaps(message.receivedAt(), message.receivedAt())) {
 				this.searches.computeIfAbsent(message.receivedAt(), (absent) -> new ArrayList<>())
 					.add(new Search(message));
@@ -78,7 +78,7 @@ final class RedriveMatch implements BacklogCursor.Visitor {
 			if (own.stream().anyMatch((note) -> note.fate() == Fate.LEFT_OUT)) {
 				served.add(message.route());
 				open.remove(search);
-				if (this.kept.redriven.remove(message)) {
+				if (this.kept.history.redriven.remove(message)) {
 					own.forEach((note) -> this.kept.note(record.sequence(), Fate.FINISHED, note.route()));
 				}
 			}
@@ -96,7 +96,7 @@ final class RedriveMatch implements BacklogCursor.Visitor {
 
 	private void conclude(Search search) {
 		Redriven message = search.message;
-		if (!this.kept.redriven.remove(message)) {
+		if (!this.kept.history.redriven.remove(message)) {
 			// Another pass was faster.
 			return;
 		}
@@ -104,7 +104,7 @@ final class RedriveMatch implements BacklogCursor.Visitor {
 			this.kept.note(search.substitute, Fate.FINISHED, message.route());
 		}
 		else {
-			this.kept.gaps.add(message.route(), message.receivedAt(), message.receivedAt());
+			this.kept.history.gaps.add(message.route(), message.receivedAt(), message.receivedAt());
 		}
 	}
 

@@ -47,22 +47,22 @@ public final class ReplayNotes {
 	 */
 	public CompletableFuture<Void> redriven(List<String> ids, MqttDelivery message) {
 		Redriven redriven = Redriven.of(ids, message);
-		return durably(() -> this.kept.redriven.add(redriven));
+		return durably(() -> this.kept.history.redriven.add(redriven));
 	}
 
-	/** Notes that a route handles messages that the inbox does not get. */
-	public void bypassed(String route, long start, long end) {
-		durably(() -> this.kept.gaps.add(route, start, end));
+	/** Notes that a replay would miss messages that a route handles within a time. */
+	public void missing(String route, long start, long end) {
+		durably(() -> this.kept.history.gaps.add(route, start, end));
 	}
 
 	/** Notes that other instances get a part of a route's messages. */
 	public void shared(String route) {
-		bypassed(route, ReplayGaps.BEGINNING, ReplayGaps.OPEN);
+		missing(route, ReplayGaps.BEGINNING, ReplayGaps.OPEN);
 	}
 
 	/** Notes that the inbox may have lost messages that arrived up to a time. */
 	public void lostUntil(Instant time) {
-		durably(() -> this.kept.gaps.addUntil(time.toEpochMilli()));
+		durably(() -> this.kept.history.gaps.addUntil(time.toEpochMilli()));
 	}
 
 	/**
@@ -72,7 +72,7 @@ public final class ReplayNotes {
 	public void sessionIsNew() {
 		this.host.run(() -> {
 			if (this.log.nextSequence() == 1 && !InboxHealth.reportsLoss(this.log.path())) {
-				this.kept.gaps.clearCommon();
+				this.kept.history.gaps.clearCommon();
 				durably(this.log::markDirty);
 			}
 		});
@@ -80,17 +80,17 @@ public final class ReplayNotes {
 
 	/** Notes that a route begins a message. The next checkpoint stores that. */
 	public void begins(String route, long receivedAt) {
-		this.kept.rounds.begins(route, receivedAt);
+		this.kept.history.rounds.begins(route, receivedAt);
 	}
 
 	/** The latest arrival of a message that a route with these ids may have begun. */
 	public long begunUntil(Set<String> ids) {
-		return this.kept.rounds.begunUntil(ids);
+		return this.kept.history.rounds.begunUntil(ids);
 	}
 
 	/** See {@link ReplayRounds}. */
 	public long replayOf(Set<String> ids, MqttDelivery message) {
-		return this.kept.rounds.replayOf(ids, message);
+		return this.kept.history.rounds.replayOf(ids, message);
 	}
 
 	/** Whether all notes are stored or have failed, and their callers know it. */

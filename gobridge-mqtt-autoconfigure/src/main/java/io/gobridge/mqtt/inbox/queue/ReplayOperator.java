@@ -253,7 +253,8 @@ public final class ReplayOperator {
 		private void store() throws IOException {
 			QueueTable queues = ReplayOperator.this.queues;
 			InboxLog<InboxQueue> log = ReplayOperator.this.log;
-			if (!this.plan.judge()) {
+			this.plan.judge();
+			if (this.plan.mustBeComplete() && !this.plan.isComplete()) {
 				throw new IllegalStateException("Nothing was replayed, since the range is no longer complete. Ask for "
 						+ "a new token, or choose a later 'from'");
 			}
@@ -276,7 +277,7 @@ public final class ReplayOperator {
 				order = new BacklogOrder(Action.REPLAY, this.plan.selection(), null, queue.backlog(),
 						Instant.ofEpochMilli(number));
 				queues.orders().add(order);
-				queues.kept().rounds.add(number, this.plan.selection(), this.plan.target.ids());
+				queues.kept().history.rounds.add(number, this.plan.selection(), this.plan.target.ids());
 				this.plan.noteAdoptions();
 				ReplayOperator.this.host.checkpoint();
 				order.accept();
@@ -287,7 +288,7 @@ public final class ReplayOperator {
 			finally {
 				if (this.result.state() != Future.State.SUCCESS) {
 					abandon(queue);
-					queues.kept().rounds.remove(number);
+					queues.kept().history.rounds.remove(number);
 					if (order != null) {
 						queues.orders().remove(order);
 					}

@@ -130,24 +130,28 @@ public final class ReplayPlan {
 		return this.complete;
 	}
 
-	/** Judges the range after the pass, and returns whether the replay may start. */
-	boolean judge() {
+	boolean mustBeComplete() {
+		return this.mustBeComplete;
+	}
+
+	/** Decides after the pass whether the range {@linkplain #isComplete is complete}. */
+	void judge() {
 		// An erasure makes its gaps only as it reaches the messages.
 		boolean erasing = this.queues.orders()
 			.running(BacklogOrder.Action.DISCARD)
 			.stream()
 			.anyMatch(BacklogOrder::erases);
-		this.complete = !this.missed && !erasing && !this.kept.gaps.touch(this.target.ids, this.selection)
-				&& this.kept.redriven.stream()
+		this.complete = !this.missed && !erasing && !this.kept.history.gaps.touch(this.target.ids, this.selection)
+				&& this.kept.history.redriven.stream()
 					.noneMatch((late) -> this.target.ids.contains(late.route())
 							&& this.selection.overlaps(late.receivedAt(), late.receivedAt()));
-		return this.complete || !this.mustBeComplete;
 	}
 
 	/** Called when the replay starts. */
 	void noteAdoptions() {
 		if (this.adopted > 0) {
-			this.kept.adoptions.add(this.target.key, this.adoptedArrivals.getMin(), this.adoptedArrivals.getMax());
+			this.kept.history.adoptions.add(this.target.key, this.adoptedArrivals.getMin(),
+					this.adoptedArrivals.getMax());
 		}
 	}
 
@@ -165,6 +169,27 @@ public final class ReplayPlan {
 		if (filter != null && !filter.matches(message.topic())) {
 			return;
 		}
+		Standing standing = standingOf(record);
+		boolean own = standing.own;
+		boolean inRange = this.selection.overlaps(record.receivedAt(), record.receivedAt());
+		boolean due = inRange && standing.due;
+		boolean wanted = due && !standing.erased && isCurrent(record, message, own);
+		boolean matches = this.target.topics.test(message.topic());
+		if (matches && choose(record.sequence(), message, own, wanted)) {
+			this.bytes.merge(this.cursor.segment(), (long) record.size(), Long::sum);
+			if (!own) {
+				this.adoptedArrivals.accept(record.receivedAt());
+			}
+		}
+		else if (own) {
+			this.missed |= due || (inRange && standing.waits && mayExpireWithRow(record, message));
+		}
+		else {
+			this.missed |= inRange && !(matches && wanted) && wasAdopted(message);
+		}
+	}
+
+	private Standing standingOf(InboxRecord<InboxQueue> record) {
 		List<Note> notes = this.kept.notesOf(record);
 		boolean own = false;
 		for (Note note : notes) {
@@ -177,29 +202,26 @@ public final class ReplayPlan {
 			waits |= this.target.ids.contains(queue.key.route());
 		}
 		own |= waits;
-		boolean inRange = this.selection.overlaps(record.receivedAt(), record.receivedAt());
-		// A message may have written its row before a crash, and expire in the backlog.
-		this.missed |= inRange && waits && message.messageExpiry() != null
-				&& record.receivedAt() <= this.kept.rounds.begunUntil(this.target.ids);
 		// Of the publishes since the count, the route's own copy may still be on its way.
-		boolean due = inRange && (own ? !waits && KeptMessages.isHandledBy(this.target.ids, notes)
-				: routed && record.sequence() < this.selection.endSequence());
-		boolean wanted = due && record.receivedAt() >= this.cutoff && !notes.contains(Note.ERASED)
-				&& (!hasExpired(message) || (own && this.kept.notesExpiry(record.sequence())));
-		boolean matches = this.target.topics.test(message.topic());
-		if (matches && choose(record.sequence(), message, own, wanted)) {
-			this.bytes.merge(this.cursor.segment(), (long) record.size(), Long::sum);
-			if (!own) {
-				this.adoptedArrivals.accept(record.receivedAt());
-			}
-		}
-		else {
-			this.missed |= own ? due : inRange && !(matches && wanted) && wasAdopted(message);
-		}
+		boolean due = own ? !waits && KeptMessages.isHandledBy(this.target.ids, notes)
+				: routed && record.sequence() < this.selection.endSequence();
+		return new Standing(own, waits, due, notes.contains(Note.ERASED));
+	}
+
+	/** An expired message comes only to a route that is known to have handled it. */
+	private boolean isCurrent(InboxRecord<InboxQueue> record, MqttDelivery message, boolean own) {
+		return record.receivedAt() >= this.cutoff
+				&& (!hasExpired(message) || (own && this.kept.history.notesExpiry(record.sequence())));
+	}
+
+	/** A message may have written its row before a crash, and expire in the backlog. */
+	private boolean mayExpireWithRow(InboxRecord<InboxQueue> record, MqttDelivery message) {
+		return message.messageExpiry() != null
+				&& record.receivedAt() <= this.kept.history.rounds.begunUntil(this.target.ids);
 	}
 
 	private boolean wasAdopted(MqttDelivery message) {
-		return this.kept.adoptions
+		return this.kept.history.adoptions
 			.routesOf(message.receivedAt().toEpochMilli(), (filter) -> filter.matches(message.topic()))
 			.anyMatch(this.target.ids::contains);
 	}
@@ -305,6 +327,17 @@ public final class ReplayPlan {
 	 */
 	public record Target(QueueKey key, Set<String> ids, Predicate<String> topics,
 			Predicate<String> retainsAsPublished) {
+	}
+
+	/**
+	 * What a record is to the route.
+	 *
+	 * @param own whether it was stored for the route
+	 * @param waits whether it is in the route's backlog
+	 * @param due whether the route has handled it, or is newer than it
+	 * @param erased whether no replay may get it
+	 */
+	private record Standing(boolean own, boolean waits, boolean due, boolean erased) {
 	}
 
 	private record Content(String topic, int length, int checksum) {

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 
 import io.gobridge.mqtt.inbox.log.InboxLog;
@@ -36,20 +35,6 @@ public final class Retention {
 
 	private static final long SHORTEST_GRACE = Duration.ofSeconds(10).toMillis();
 
-	/** The number of notes in memory beyond which a rewrite stores some in the frames. */
-	private static final int MAX_NOTES = 1024;
-
-	/**
-	 * The same number for a while after the notes of a backlog were stored. Its expiry
-	 * may add a note for each record, and would rewrite one segment again and again.
-	 */
-	private static final int MAX_NOTES_IN_BACKLOG = 32 * MAX_NOTES;
-
-	private static final long BACKLOG_REST = Duration.ofSeconds(10).toMillis();
-
-	/** How long redriven messages collect for one search, unless they are many. */
-	private static final long MATCH_INTERVAL = Duration.ofMinutes(5).toMillis();
-
 	private final InboxLog<InboxQueue> log;
 
 	private final QueueTable queues;
@@ -63,6 +48,8 @@ public final class Retention {
 
 	private final Runnable rewritten;
 
+	private final NoteUpkeep notes;
+
 	private long limit = Long.MAX_VALUE;
 
 	/** The latest arrival of a message that was dropped for room in this run. */
@@ -70,13 +57,6 @@ public final class Retention {
 
 	/** The size that the whole retention would have needed at that time. */
 	private long wantedSize;
-
-	private @Nullable RedriveMatch match;
-
-	/** When the last search began, or no redriven message was waiting. */
-	private long matchedAt;
-
-	private long backlogNotedAt;
 
 	private volatile @Nullable Instant oldest;
 
@@ -93,9 +73,10 @@ public final class Retention {
 		this.kept = queues.kept();
 		this.period = (period != null) ? Collections.min(List.of(period, ChronoUnit.MILLENNIA.getDuration())).toMillis()
 				: 0;
-		this.kept.period = this.period;
+		this.kept.history.period = this.period;
 		this.ago = ago;
 		this.rewritten = rewritten;
+		this.notes = new NoteUpkeep(log, queues);
 		if (this.period == 0 || (log.segments().isEmpty() && log.nextSequence() > 1)) {
 			// An inbox without segments stays closed while it is switched off.
 			this.kept.interrupt();
@@ -104,7 +85,7 @@ public final class Retention {
 			this.kept.begin(log.nextSequence());
 			// The clock may have been set back.
 			long before = segments().stream().mapToLong(Segment::latest).reduce(cutoff(Duration.ZERO) - 1, Math::max);
-			this.kept.resume(log.nextSequence(), before, crashed);
+			this.kept.history.resume(log.nextSequence(), before, crashed);
 		}
 	}
 
@@ -166,47 +147,7 @@ public final class Retention {
 			rewrite(first);
 			return true;
 		}
-		long now = cutoff(Duration.ZERO);
-		return matchRedriven(now) | storeNotes(now);
-	}
-
-	/** Takes a step of the search for redriven messages, once they have piled up. */
-	private boolean matchRedriven(long now) throws IOException {
-		if (this.kept.redriven.isEmpty()) {
-			this.matchedAt = now;
-		}
-		if (this.match == null
-				&& (this.kept.redriven.size() > MAX_NOTES || Math.abs(now - this.matchedAt) > MATCH_INTERVAL)) {
-			this.matchedAt = now;
-			this.match = new RedriveMatch(this.queues, BacklogSelection.of("", null, null));
-		}
-		BacklogCursor.Step step = (this.match != null) ? this.match.advance(this.log, this.queues) : null;
-		if (step == BacklogCursor.Step.ENDED) {
-			this.match = null;
-			this.log.markDirty();
-		}
-		return step != null && step != BacklogCursor.Step.AWAITS_REPAIR;
-	}
-
-	private boolean storeNotes(long now) throws IOException {
-		Long noted = this.kept.firstNoteBeyond(MAX_NOTES);
-		if (noted == null) {
-			return false;
-		}
-		Map.Entry<Long, Segment<InboxQueue>> holder = this.log.segments().floorEntry(noted);
-		if (holder != null && holder.getValue().last() >= noted) {
-			if (holder.getValue().hasUnfinished((queue) -> true)) {
-				if (Math.abs(now - this.backlogNotedAt) < BACKLOG_REST
-						&& this.kept.firstNoteBeyond(MAX_NOTES_IN_BACKLOG) == null) {
-					return false;
-				}
-				this.backlogNotedAt = now;
-			}
-			rewrite(holder.getValue());
-		}
-		// The note's record may be gone, as after damage.
-		this.kept.copied(noted, noted);
-		return true;
+		return this.notes.advance(cutoff(Duration.ZERO), this::rewrite);
 	}
 
 	/** Drops whole segments, and returns the first segment that stays. */
@@ -284,7 +225,7 @@ public final class Retention {
 
 	private void dropBefore(long sequence) {
 		segments().stream().takeWhile((segment) -> segment.first < sequence).forEach((segment) -> {
-			this.kept.gaps.addUntil(segment.latest());
+			this.kept.history.gaps.addUntil(segment.latest());
 			this.log.stale().add(segment.first);
 		});
 		this.kept.dropBefore(sequence);

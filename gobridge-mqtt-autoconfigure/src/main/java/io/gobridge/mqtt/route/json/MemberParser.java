@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.route.json;
 
+import java.util.stream.IntStream;
+
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -69,8 +71,8 @@ final class MemberParser extends JsonParserDelegate {
 	}
 
 	private boolean hasFilled(String property) {
-		int index = this.names.names().indexOf(property);
-		return index >= 0 && this.filled[index];
+		return IntStream.range(0, this.filled.length)
+			.anyMatch((index) -> this.filled[index] && this.names.name(index).equals(property));
 	}
 
 	void end() {

@@ -724,17 +724,13 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	 * Hands a dead letter to the current handler of its route again, on its lane.
 	 * @param id that of the dead letter
 	 * @param delivery the message
+	 * @param stored the message before any correction
 	 * @param route the id of the route that could not handle it, or {@code null} if it
 	 * had none: then every route whose filter matches the topic gets it
 	 * @return completes when all of them have succeeded; fails with a
 	 * {@code RedriveException} if there is none, one is paused or the session is stopped,
 	 * and otherwise with what the handler threw
 	 */
-	public CompletableFuture<Void> redrive(String id, MqttDelivery delivery, @Nullable String route) {
-		return redrive(id, delivery, delivery, route);
-	}
-
-	/** The same for a message that may differ from the {@code stored} one. */
 	public CompletableFuture<Void> redrive(String id, MqttDelivery delivery, MqttDelivery stored,
 			@Nullable String route) {
 		List<RouteDispatch> matching = this.dispatcher.table().matching(delivery.topic(), route);

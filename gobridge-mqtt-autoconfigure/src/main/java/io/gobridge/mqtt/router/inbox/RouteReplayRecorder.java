@@ -18,10 +18,10 @@ import io.gobridge.mqtt.topic.TopicFilter;
 final class RouteReplayRecorder implements ReplayRecorder {
 
 	/**
-	 * A message that bypasses the inbox makes a gap of this many milliseconds, so that
+	 * A message that no replay can bring makes a gap of this many milliseconds, so that
 	 * not each needs a checkpoint. The next gap is stored when half of it has passed.
 	 */
-	private static final long BYPASS_GAP = 10_000;
+	private static final long GAP = 10_000;
 
 	private final ReplayNotes notes;
 
@@ -31,7 +31,7 @@ final class RouteReplayRecorder implements ReplayRecorder {
 	/** The latest arrival of a message that an earlier registration may have begun. */
 	private final long begunBefore;
 
-	private volatile long lastBypass = Long.MIN_VALUE;
+	private volatile long lastGap = Long.MIN_VALUE;
 
 	private volatile long latestBegun = Long.MIN_VALUE;
 
@@ -71,17 +71,21 @@ final class RouteReplayRecorder implements ReplayRecorder {
 	void expired(InboxReceipt receipt) {
 		if (receipt.progress.attempts() > 0 || receipt.progress.isRepeated()
 				|| receipt.delivery.receivedAt().toEpochMilli() <= this.begunBefore) {
-			bypasses(receipt.delivery);
+			noteGapAt(receipt.delivery);
 		}
 	}
 
 	@Override
 	public void bypasses(MqttDelivery message) {
+		noteGapAt(message);
+	}
+
+	private void noteGapAt(MqttDelivery message) {
 		long receivedAt = message.receivedAt().toEpochMilli();
-		long last = this.lastBypass;
-		if (receivedAt < last || receivedAt > last + BYPASS_GAP / 2) {
-			this.lastBypass = receivedAt;
-			this.notes.bypassed(this.ids.getFirst(), receivedAt, receivedAt + BYPASS_GAP);
+		long last = this.lastGap;
+		if (receivedAt < last || receivedAt > last + GAP / 2) {
+			this.lastGap = receivedAt;
+			this.notes.missing(this.ids.getFirst(), receivedAt, receivedAt + GAP);
 		}
 	}
 
@@ -91,7 +95,7 @@ final class RouteReplayRecorder implements ReplayRecorder {
 			// Its record may stay beside its row, or be deleted before the note is
 			// stored.
 			long receivedAt = message.receivedAt().toEpochMilli();
-			this.notes.bypassed(this.ids.getFirst(), receivedAt, receivedAt);
+			this.notes.missing(this.ids.getFirst(), receivedAt, receivedAt);
 			throw new UnnotedRedriveException();
 		});
 	}

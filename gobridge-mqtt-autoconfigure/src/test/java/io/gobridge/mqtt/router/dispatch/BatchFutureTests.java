@@ -30,7 +30,7 @@ class BatchFutureTests extends ConfiguredRouterFixture {
 						dispatches().getFirst());
 			}
 			else {
-				this.router.redrive(text, delivered("a/a", text, 1), "r");
+				redriveOnRoutes(text, delivered("a/a", text, 1), "r");
 			}
 		}
 

@@ -85,7 +85,7 @@ class CallRecordingTests {
 		this.fatal = "handle a2";
 		Process first = start();
 		first.store("a1");
-		first.router.redrive("id", RouterFixture.delivered("a/a", "a2", 1), "r");
+		first.redriveOnRoutes("id", RouterFixture.delivered("a/a", "a2", 1), "r");
 		first.run();
 		assertThat(first.handled).containsExactly("a1", "a2");
 		assertThat(start().handled).isEmpty();

@@ -73,7 +73,7 @@ class FailedBatchWorkTests extends RouterFixture {
 		for (int number = 0; number < messages; number++) {
 			MqttDelivery delivery = delivered("a/" + number, "" + number, 1);
 			if (redriven) {
-				this.router.redrive("" + number, delivery, "r");
+				redriveOnRoutes("" + number, delivery, "r");
 			}
 			else {
 				epoch.accept(delivery, number + 1, NONE);

@@ -309,7 +309,7 @@ class InterceptorTests extends ConfiguredRouterFixture {
 	}
 
 	private CompletableFuture<Void> redrive(String text) {
-		CompletableFuture<Void> redriven = this.router.redrive("id", delivered("a/a", text, 1), "r");
+		CompletableFuture<Void> redriven = redriveOnRoutes("id", delivered("a/a", text, 1), "r");
 		runLanes();
 		return redriven;
 	}

@@ -284,15 +284,15 @@ class DeadLetterRoutingTests extends RouterFixture {
 	void aDeadLetterGoesToTheCurrentHandlerOnceMore() {
 		route(failing(new MqttConversionException("not JSON")));
 		open(1, false);
-		CompletableFuture<Void> failed = this.router.redrive("id", delivered("a/1", "x", 1), "r");
+		CompletableFuture<Void> failed = redriveOnRoutes("id", delivered("a/1", "x", 1), "r");
 		runLanes();
 		assertThat(failed).isCompletedExceptionally();
 		assertThat(this.store.records).as("it is a dead letter already").isEmpty();
 		this.routes.clear();
 		useRoutes(this.routes, plan());
-		assertThat(this.router.redrive("id", delivered("a/1", "x", 1), "r")).isCompletedExceptionally();
+		assertThat(redriveOnRoutes("id", delivered("a/1", "x", 1), "r")).isCompletedExceptionally();
 		route(automatic("r", "a/+"));
-		CompletableFuture<Void> handled = this.router.redrive("id", delivered("a/1", "x", 1), "r");
+		CompletableFuture<Void> handled = redriveOnRoutes("id", delivered("a/1", "x", 1), "r");
 		assertThat(handled).isNotDone();
 		runLanes();
 		assertThat(handled).isCompleted();
@@ -304,20 +304,20 @@ class DeadLetterRoutingTests extends RouterFixture {
 	void aDeadLetterWithoutARouteGoesToAllThatWantItAndMayBeSettledByHand() {
 		route(automatic("one", "old/#"));
 		route(manual("two", "old/+"));
-		assertThat(this.router.redrive("id", delivered("other", "x", 1), null)).isCompletedExceptionally();
-		CompletableFuture<Void> handled = this.router.redrive("id", delivered("old/1", "x", 0), null);
+		assertThat(redriveOnRoutes("id", delivered("other", "x", 1), null)).isCompletedExceptionally();
+		CompletableFuture<Void> handled = redriveOnRoutes("id", delivered("old/1", "x", 0), null);
 		runLanes();
 		assertThat(handled).isNotDone();
 		this.acknowledgments.get(0).acknowledge();
 		assertThat(handled).isCompleted();
-		CompletableFuture<Void> rejected = this.router.redrive("id", delivered("old/1", "x", 0), "two");
+		CompletableFuture<Void> rejected = redriveOnRoutes("id", delivered("old/1", "x", 0), "two");
 		runLanes();
 		this.acknowledgments.get(1).reject("still wrong");
 		assertThat(rejected).isCompletedExceptionally();
 		assertThat(this.acknowledgments.get(1).acknowledge()).isCompletedWithValue(SettlementResult.ALREADY_SETTLED);
 		pauseRoute(this.routes.get(1));
-		assertThat(this.router.redrive("id", delivered("old/1", "x", 0), "two")).isCompletedExceptionally();
-		assertThat(this.router.redrive("id", delivered("old/1", "x", 0), null)).as("one of its two routes is paused")
+		assertThat(redriveOnRoutes("id", delivered("old/1", "x", 0), "two")).isCompletedExceptionally();
+		assertThat(redriveOnRoutes("id", delivered("old/1", "x", 0), null)).as("one of its two routes is paused")
 			.isCompletedExceptionally();
 	}
 

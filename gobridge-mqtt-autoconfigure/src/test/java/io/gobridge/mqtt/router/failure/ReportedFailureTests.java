@@ -167,7 +167,7 @@ class ReportedFailureTests extends IsolatingRouterFixture {
 		sendTo(route(late ? later(report) : report));
 		pass(RETRIES);
 
-		CompletableFuture<Void> redrive = this.router.redrive("1", this.letters.get(0).delivery(), null);
+		CompletableFuture<Void> redrive = redriveOnRoutes("1", this.letters.get(0).delivery(), null);
 		work();
 		assertThat(redrive).failsWithin(Duration.ZERO).withThrowableThat().havingRootCause().isSameAs(this.failure);
 		assertThat(this.attempts).hasSize(5);

@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
@@ -33,11 +34,11 @@ import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.ConnectionListener.Poison;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.InboundFlow;
+import io.gobridge.mqtt.session.PoisonMessage;
 import io.gobridge.mqtt.session.Problem;
 import io.gobridge.mqtt.session.ProblemKind;
 import io.gobridge.mqtt.session.ReportedProblems;
-import io.gobridge.mqtt.session.InboundFlow;
-import io.gobridge.mqtt.session.PoisonMessage;
 import io.gobridge.mqtt.session.SteppedClock;
 import io.gobridge.mqtt.session.SteppedLoop;
 import io.gobridge.mqtt.topic.TopicFilter;
@@ -129,6 +130,11 @@ public abstract class RouterFixture {
 
 	public @Nullable Problem problem(ProblemKind kind) {
 		return ReportedProblems.first(this.degradations, kind);
+	}
+
+	/** Redrives a message without a correction. */
+	public CompletableFuture<Void> redriveOnRoutes(String id, MqttDelivery delivery, String route) {
+		return this.router.redrive(id, delivery, delivery, route);
 	}
 
 	/** This class's constructor calls it too, before the fields of a subclass are set. */

@@ -97,7 +97,7 @@ class BatchMemoryTests extends InboxRouterFixture {
 	void deadLettersAreConvertedOnlyAsFarAsTheyFit() {
 		deploy(route("large"));
 		String payload = "x".repeat(this.guaranteed / 3 + 1);
-		IntStream.range(0, 8).forEach((id) -> this.router.redrive("" + id, delivered("large", payload, 1), "large"));
+		IntStream.range(0, 8).forEach((id) -> redriveOnRoutes("" + id, delivered("large", payload, 1), "large"));
 		work();
 		assertThat(this.batches).containsExactly(3, 3, 2);
 		assertThat(this.convertedAtCall).containsExactly(3, 6, 8);

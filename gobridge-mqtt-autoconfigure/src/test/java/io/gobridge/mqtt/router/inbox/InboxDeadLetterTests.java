@@ -254,7 +254,7 @@ class InboxDeadLetterTests extends InboxRouterFixture {
 		this.formerly.put("new", List.of("old"));
 		deploy(running("new", "a"), running("other", "a"));
 		pass(Duration.ofSeconds(5));
-		this.router.redrive("id", delivered("a", "letter", 1), "old");
+		redriveOnRoutes("id", delivered("a", "letter", 1), "old");
 		work();
 		assertThat(this.handled).containsExactly("new:bad", "new:letter");
 	}

@@ -166,7 +166,7 @@ class ReplayRedriveTests extends ReplayFixture {
 		settle();
 		List<RoutedDelivery> running = new ArrayList<>();
 		deploy(deciding("route", running::add));
-		this.router.redrive("id", this.letters.getFirst().delivery(), "route");
+		redriveOnRoutes("id", this.letters.getFirst().delivery(), "route");
 		work();
 		pause("route");
 		CompletableFuture<BacklogOrder> started = control().replay(control().plan(all("route")));
@@ -183,7 +183,7 @@ class ReplayRedriveTests extends ReplayFixture {
 		publish("a/1", "one", "bad");
 		settle();
 		this.broken = false;
-		CompletableFuture<Void> redrive = this.router.redrive("id", this.letters.getFirst().delivery(), "route");
+		CompletableFuture<Void> redrive = redriveOnRoutes("id", this.letters.getFirst().delivery(), "route");
 		pause("route");
 		this.handled.clear();
 		assertThat(replay(all("route")).total()).isOne();
@@ -202,7 +202,7 @@ class ReplayRedriveTests extends ReplayFixture {
 		}
 		settle();
 		this.broken = false;
-		this.letters.forEach((letter) -> this.router.redrive(letter.id(), letter.delivery(), "route"));
+		this.letters.forEach((letter) -> redriveOnRoutes(letter.id(), letter.delivery(), "route"));
 		pass(Duration.ofMinutes(6));
 		// Zeros replace the rest of a longer checkpoint.
 		assertThat(Files.readString(inbox().resolve("progress-0"), StandardCharsets.ISO_8859_1).replace("\0", ""))
@@ -212,7 +212,7 @@ class ReplayRedriveTests extends ReplayFixture {
 
 	private void redrive(int letter, String route) {
 		settle();
-		CompletableFuture<Void> handled = this.router.redrive("id", this.letters.get(letter).delivery(), route);
+		CompletableFuture<Void> handled = redriveOnRoutes("id", this.letters.get(letter).delivery(), route);
 		runLanes();
 		assertThat(handled).as("before the note is stored").isNotDone();
 		work();
