@@ -148,7 +148,7 @@ class ChaosTests {
 			int injected = 0;
 			while (System.nanoTime() < end) {
 				world.changeGuests();
-				world.flow();
+				world.flowWithExpiries();
 				int count = 2 + random.nextInt(5);
 				for (int i = 0; i < count; i++) {
 					World.pause(random.nextInt(2_000));
@@ -163,6 +163,9 @@ class ChaosTests {
 					.isEmpty();
 				assertThat(world.application().ask("publish")).as("publishes after the faults")
 					.isEqualTo("40 published");
+			}
+			if (mode == Mode.PRESET) {
+				world.repairAll();
 			}
 			System.out.println(
 					"chaos: %d faults, %d bursts, %s".formatted(injected, world.traffic.bursts(), world.summary()));

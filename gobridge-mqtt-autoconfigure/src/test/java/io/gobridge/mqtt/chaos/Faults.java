@@ -111,10 +111,13 @@ final class Faults {
 		this.world.tap.slow(0, Duration.ZERO);
 	}
 
-	/** Repairs a route that makes no dead letters. Later faults may hit the replay. */
+	/**
+	 * Repairs a route that makes no dead letters. Later faults may hit the replay. A long
+	 * range reaches messages that have expired, or that the inbox has evicted.
+	 */
 	private void replay() {
 		this.world.replay(List.of(Kind.PLAIN, Kind.BATCH, Kind.ASYNC, Kind.LATER).get(this.random.nextInt(4)),
-				2 + this.random.nextInt(9));
+				2 + this.random.nextInt(this.random.nextBoolean() ? 9 : 60));
 	}
 
 	private void narrow(Direction direction) {

@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.chaos;
 
+import java.util.List;
+
 /**
  * What the application does with a message. Each number is published once, on the topic
  * and at the QoS that follow from it.
@@ -53,6 +55,11 @@ enum Kind {
 	 */
 	static int mixedQos(int number) {
 		return (number / TOPICS % 7 == 2) ? 0 : qos(number);
+	}
+
+	/** Whether a message never returns to the broker, where it could expire. */
+	static boolean mayExpire(int number) {
+		return number > 0 && mixedQos(number) > 0 && List.of(PLAIN, BATCH, ASYNC).contains(of(number));
 	}
 
 	/** How often the handler fails before it succeeds. */

@@ -17,6 +17,9 @@ final class Replays {
 
 	private final Path handled;
 
+	/** The messages that have an expiry. */
+	private final Set<Integer> expiring;
+
 	/** The accepted replays that have not passed their check yet. */
 	private final List<Replay> open = new ArrayList<>();
 
@@ -26,8 +29,12 @@ final class Replays {
 
 	private int deletedRows;
 
-	Replays(Path handled) {
+	/** How many of those belonged to messages with an expiry. */
+	private long expiringRows;
+
+	Replays(Path handled, Set<Integer> expiring) {
 		this.handled = handled;
+		this.expiring = expiring;
 	}
 
 	/** Takes the answer of {@link Procedure#run()}. */
@@ -48,14 +55,15 @@ final class Replays {
 				.forEach((row) -> deleted.add(row.number()));
 			this.repairs++;
 			this.deletedRows += deleted.size();
+			this.expiringRows += deleted.stream().filter(this.expiring::contains).count();
 		}
 		if (started) {
 			this.open.add(new Replay(route, Long.parseLong(words[1]), Integer.parseInt(words[2]), rows, deleted));
 		}
 	}
 
-	boolean hasDeletedRows() {
-		return this.deletedRows > 0;
+	boolean hasDeletedRows(boolean withExpiry) {
+		return (withExpiry ? this.expiringRows : this.deletedRows) > 0;
 	}
 
 	/** Describes what the replays have yet to deliver, or have wrongly delivered. */
@@ -81,8 +89,8 @@ final class Replays {
 
 	@Override
 	public String toString() {
-		return "%d repairs with %d deleted rows, %d refused".formatted(this.repairs, this.deletedRows,
-				this.refusedRepairs);
+		return "%d repairs with %d deleted rows, %d of them with an expiry; %d refused".formatted(this.repairs,
+				this.deletedRows, this.expiringRows, this.refusedRepairs);
 	}
 
 	/**

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executors;
@@ -34,6 +35,8 @@ public final class Traffic implements AutoCloseable {
 
 	private static final int TICKS_BETWEEN_BURSTS = 20 * TICKS_PER_SECOND;
 
+	static final int EXPIRY_SECONDS = 3;
+
 	private final int port;
 
 	private final int devices;
@@ -51,6 +54,12 @@ public final class Traffic implements AutoCloseable {
 
 	/** Those that the broker has confirmed. */
 	public final Map<Integer, String> promised = new ConcurrentSkipListMap<>();
+
+	/** Those that have an expiry, and so are never promised. */
+	final Set<Integer> expiring = ConcurrentHashMap.newKeySet();
+
+	/** How many messages are to have an expiry in all. */
+	private volatile int wantedExpiring;
 
 	private final List<TestClient.Received> received = new ArrayList<>();
 
@@ -109,6 +118,12 @@ public final class Traffic implements AutoCloseable {
 	 */
 	void invite(@Nullable String name) {
 		this.guest = name;
+	}
+
+	/** Gives the next messages an expiry, and returns how many will then have one. */
+	int expireNext(int messages) {
+		this.wantedExpiring = this.expiring.size() + messages;
+		return this.wantedExpiring;
 	}
 
 	/** What has come back so far, in order. */
@@ -192,11 +207,16 @@ public final class Traffic implements AutoCloseable {
 	private void publish(TestClient client, int number, String topic) {
 		this.topics.put(number, topic);
 		this.underWay.incrementAndGet();
+		boolean expires = this.expiring.size() < this.wantedExpiring && Kind.mayExpire(number)
+				&& this.expiring.add(number);
 		client
 			.publishAsync(topic, qos(number), Integer.toString(number).getBytes(StandardCharsets.UTF_8), (options) -> {
+				if (expires) {
+					options.messageExpiryInterval(EXPIRY_SECONDS);
+				}
 			})
 			.whenComplete((result, failure) -> {
-				if (failure == null && result.getError().isEmpty() && qos(number) > 0) {
+				if (failure == null && result.getError().isEmpty() && qos(number) > 0 && !expires) {
 					boolean twice = result.getPublish().getQos() == MqttQos.EXACTLY_ONCE;
 					(twice ? this.halfway : this.promised).put(number, topic);
 				}

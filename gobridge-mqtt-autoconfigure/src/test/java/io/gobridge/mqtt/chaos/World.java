@@ -94,7 +94,6 @@ public final class World implements AutoCloseable {
 		this.mode = mode;
 		this.inbox = mode != Mode.BROKER;
 		this.folder = folder;
-		this.replays = new Replays(folder.resolve("handled"));
 		this.database = database;
 		this.kind = kind;
 		this.protocol = protocol;
@@ -103,6 +102,7 @@ public final class World implements AutoCloseable {
 		this.tap = TcpTap.noisy(this.broker.port());
 		this.traffic = new Traffic(this.broker.port(), rate, Kind.TOPICS, Kind::topic,
 				(mode == Mode.PRESET) ? Kind::mixedQos : Kind::qos);
+		this.replays = new Replays(folder.resolve("handled"), this.traffic.expiring);
 		this.disk = mount(store());
 		setClock("+0");
 	}
@@ -288,11 +288,18 @@ public final class World implements AutoCloseable {
 
 	/** Faults may stop every later repair, but one without faults must work. */
 	void repairWithoutFaults() {
-		flow();
 		await("the start", () -> {
+			flowWithExpiries();
+			pause(Traffic.EXPIRY_SECONDS * 1000L);
 			replay(Kind.PLAIN, 10);
-			return this.replays.hasDeletedRows() ? "" : "No repair has deleted a row";
+			return this.replays.hasDeletedRows(!this.traffic.expiring.isEmpty()) ? "" : "No repair has deleted a row";
 		});
+	}
+
+	/** Repairs the whole run, of which the small inbox has usually evicted the start. */
+	void repairAll() {
+		replay(Kind.PLAIN, (int) Duration.ofNanos(System.nanoTime() - this.start).toSeconds());
+		awaitSettled("the repair of all rows");
 	}
 
 	/**
@@ -352,6 +359,22 @@ public final class World implements AutoCloseable {
 	void flow() {
 		application().ask("loud");
 		this.traffic.resume();
+	}
+
+	/**
+	 * Everybody publishes, and the first messages have an expiry if repairs can meet
+	 * them. No fault may keep those at the broker, which must drop nothing.
+	 */
+	void flowWithExpiries() {
+		flow();
+		if (this.mode == Mode.PRESET && this.protocol.equals("5")) {
+			int wanted = this.traffic.expireNext(2 * Kind.TOPICS);
+			await("publishing", () -> {
+				Set<String> came = this.tap.noise().spans(Direction.TO_CLIENT).keySet();
+				return (this.traffic.expiring.stream().map(String::valueOf).filter(came::contains).count() >= wanted)
+						? "" : "A message with an expiry has not come";
+			});
+		}
 	}
 
 	private void await(String after, Supplier<String> missing) {
