@@ -2,20 +2,23 @@ package io.gobridge.mqtt.deduplication;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
-import java.util.function.LongSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.BadSqlGrammarException;
 
+import io.gobridge.mqtt.message.Replayable;
 import io.gobridge.mqtt.route.DeduplicationKeys;
 import io.gobridge.mqtt.route.key.MessageKeys;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
 
 /**
@@ -54,7 +57,9 @@ final class JdbcMessageKeys implements MessageKeys {
 
 	private final DeduplicationKeys kind;
 
-	private final LongSupplier expiry;
+	private final SessionClock clock;
+
+	private final Duration retention;
 
 	/**
 	 * For each table, whether the handler's transaction has the isolation READ COMMITTED.
@@ -65,16 +70,22 @@ final class JdbcMessageKeys implements MessageKeys {
 	/**
 	 * Creates a store.
 	 * @param kind how new keys are stored
-	 * @param expiry when a key that is written now expires, in epoch milliseconds
+	 * @param retention how long a key is kept
 	 */
 	JdbcMessageKeys(KeyDatabases databases, HandlerTransaction transaction, String application, DeduplicationKeys kind,
-			LongSupplier expiry) {
+			SessionClock clock, Duration retention) {
 		this.databases = databases;
 		this.transaction = transaction;
 		this.application = application.getBytes(StandardCharsets.UTF_8);
 		this.sorted = new SortedKeyFormat(application);
 		this.kind = kind;
-		this.expiry = expiry;
+		this.clock = clock;
+		this.retention = retention;
+	}
+
+	/** When a key that is written now expires, in epoch milliseconds. */
+	private long expiry() {
+		return this.clock.now().plus(this.retention).toEpochMilli();
 	}
 
 	@Override
@@ -84,7 +95,7 @@ final class JdbcMessageKeys implements MessageKeys {
 		Supplier<List<StoredKey>> resolved = candidates.stream().allMatch((each) -> each.size() == 1)
 				? () -> resolveAliases(table, candidates) : lookUp(table, () -> resolveAliases(table, candidates));
 		for (int attempt = 1;; attempt++) {
-			KeyClaim claim = new KeyClaim(table, this.expiry.getAsLong(), redriven);
+			KeyClaim claim = new KeyClaim(table, expiry(), redriven);
 			try {
 				return this.transaction.execute(() -> work.run(claim.make(resolved.get())));
 			}
@@ -107,7 +118,7 @@ final class JdbcMessageKeys implements MessageKeys {
 		return this.transaction.execute(() -> {
 			LateKeys late = read.get();
 			T result = work.run(late.verdicts());
-			OpenTransaction.current().writeLast(() -> late.insert(work.usedKeys(keys.size()), this.expiry.getAsLong()));
+			OpenTransaction.current().writeLast(() -> late.insert(work.usedKeys(keys.size()), expiry()));
 			return result;
 		});
 	}
@@ -148,10 +159,23 @@ final class JdbcMessageKeys implements MessageKeys {
 			for (DeduplicationKeys kind : kinds) {
 				byte[] value = (kind == DeduplicationKeys.SORTED)
 						? this.sorted.key(digest, name.series(), KeyNumbers.in(name.text())) : digest;
-				candidates.add(new StoredKey(value, key.payload(), kind, name.ambiguous(), plain));
+				candidates
+					.add(new StoredKey(value, key.payload(), kind, name.ambiguous(), plain, StoredKey.ANY_EXPIRY));
 			}
 		}
+		if (plain != null && key.beside() != Replayable.NO_REPLAY) {
+			candidates
+				.add(new StoredKey(plain.value(), key.payload(), this.kind, false, null, storedSince(key.beside())));
+		}
 		return candidates;
+	}
+
+	/**
+	 * Tells by its expiry whether a key was stored after a replay had begun, and so after
+	 * the deletion of its range's rows. A later expiry is that of a longer retention.
+	 */
+	private LongPredicate storedSince(long replay) {
+		return (expiresAt) -> expiresAt - this.retention.toMillis() > replay && expiresAt <= expiry();
 	}
 
 	/**
@@ -200,9 +224,12 @@ final class JdbcMessageKeys implements MessageKeys {
 		if (rows.isEmpty()) {
 			return candidates.get(0);
 		}
-		Stream<StoredKey> samePayload = candidates.stream().filter((candidate) -> candidate.isRecordedIn(rows));
-		Stream<StoredKey> sameKey = candidates.stream()
-			.filter((candidate) -> !candidate.ambiguous() && rows.containsKey(ByteBuffer.wrap(candidate.value())));
+		List<StoredKey> stored = candidates.stream().filter((candidate) -> {
+			KeyTable.Row row = rows.get(ByteBuffer.wrap(candidate.value()));
+			return row != null && candidate.expiry().test(row.expiresAt());
+		}).toList();
+		Stream<StoredKey> samePayload = stored.stream().filter((candidate) -> candidate.isRecordedIn(rows));
+		Stream<StoredKey> sameKey = stored.stream().filter((candidate) -> !candidate.ambiguous());
 		return Stream.concat(samePayload, sameKey).findFirst().orElse(candidates.get(0));
 	}
 

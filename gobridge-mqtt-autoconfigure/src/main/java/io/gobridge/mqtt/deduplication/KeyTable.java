@@ -63,7 +63,7 @@ final class KeyTable {
 	private static final String INSERT_AFTER_PLAIN = "WITH PLAIN AS (" + INSERT_ARRAYS + SKIP_KNOWN + " RETURNING 1) "
 			+ INSERT_ARRAYS + ", (SELECT COUNT(*) FROM PLAIN) AS DONE";
 
-	private static final String COLUMNS = "SELECT KEY_DIGEST, PAYLOAD_DIGEST, CLAIM FROM GOBRIDGE_MESSAGE_KEY WHERE ";
+	private static final String COLUMNS = "SELECT KEY_DIGEST, PAYLOAD_DIGEST, CLAIM, EXPIRES_AT FROM GOBRIDGE_MESSAGE_KEY WHERE ";
 
 	/**
 	 * Asks PostgreSQL whether the database user may lock rows, as
@@ -193,7 +193,7 @@ final class KeyTable {
 	Map<ByteBuffer, Row> find(List<byte[]> keys) {
 		Map<ByteBuffer, Row> found = new HashMap<>();
 		RowCallbackHandler collect = (row) -> found.put(ByteBuffer.wrap(row.getBytes(1)),
-				new Row(row.getBytes(2), row.getLong(3)));
+				new Row(row.getBytes(2), row.getLong(3), row.getLong(4)));
 		if (this.schema.database().tables().bulkWrite() == BulkWrite.ARRAYS) {
 			// The keys are literals, not parameters: the database caches the plan of a
 			// prepared statement, and a plan from when the table was small would scan the
@@ -392,7 +392,7 @@ final class KeyTable {
 		return JdbcStatements.parts(all, PART).stream();
 	}
 
-	record Row(byte[] payload, long claim) {
+	record Row(byte[] payload, long claim, long expiresAt) {
 	}
 
 	record ExpiredKey(byte[] key, long expiresAt) {

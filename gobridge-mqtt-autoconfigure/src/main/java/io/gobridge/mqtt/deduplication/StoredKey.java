@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.function.LongPredicate;
 
 import io.gobridge.mqtt.route.DeduplicationKeys;
 import io.gobridge.mqtt.route.key.MessageKeys;
@@ -18,8 +19,12 @@ import org.jspecify.annotations.Nullable;
  * @param ambiguous whether a stored row with this key only identifies the message if the
  * payload matches too
  * @param plain the {@linkplain MessageKeys.Key#plain() plain key} of a replayed message
+ * @param expiry as an alias, the key counts only if this accepts the expiry of its row
  */
-record StoredKey(byte[] value, byte[] payload, DeduplicationKeys kind, boolean ambiguous, @Nullable StoredKey plain) {
+record StoredKey(byte[] value, byte[] payload, DeduplicationKeys kind, boolean ambiguous, @Nullable StoredKey plain,
+		LongPredicate expiry) {
+
+	static final LongPredicate ANY_EXPIRY = (time) -> true;
 
 	/** The order in which keys are inserted, so that two batches cannot deadlock. */
 	static final Comparator<StoredKey> ORDER = Comparator.comparing(StoredKey::value, Arrays::compareUnsigned);
@@ -43,7 +48,7 @@ record StoredKey(byte[] value, byte[] payload, DeduplicationKeys kind, boolean a
 		byte[] digest = MessageKeys.Key.digest(this.value, this.payload);
 		byte[] second = (this.kind == DeduplicationKeys.SORTED) ? SortedKeyFormat.beside(this.value, digest) : digest;
 		return new StoredKey(second, this.payload, this.kind, false,
-				(this.plain != null) ? this.plain.withPayload() : null);
+				(this.plain != null) ? this.plain.withPayload() : null, ANY_EXPIRY);
 	}
 
 }

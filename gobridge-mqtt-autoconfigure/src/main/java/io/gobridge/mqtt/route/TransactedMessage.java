@@ -11,6 +11,7 @@ import java.util.function.ToLongFunction;
 
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.message.Replayable;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.route.key.KeyExpression;
 import io.gobridge.mqtt.route.key.MessageKeys;
@@ -43,8 +44,13 @@ public final class TransactedMessage {
 		this.early = new EarlySettlement(acknowledgment);
 		HandlerInvocation invocation = new HandlerInvocation(delivery, this.early, route);
 		this.input = handler.prepare(invocation);
-		this.key = (expression != null)
-				? key(expression, invocation, this.input).inReplay(replays.applyAsLong(delivery)) : null;
+		this.key = (expression != null) ? inReplay(key(expression, invocation, this.input), delivery, replays) : null;
+	}
+
+	private static MessageKeys.Key inReplay(MessageKeys.Key key, MqttDelivery delivery,
+			ToLongFunction<MqttDelivery> replays) {
+		long replay = replays.applyAsLong(delivery);
+		return key.inReplay(replay, replay == Replayable.replayOf(delivery));
 	}
 
 	/**

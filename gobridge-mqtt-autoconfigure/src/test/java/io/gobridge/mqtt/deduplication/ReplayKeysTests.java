@@ -129,6 +129,37 @@ class ReplayKeysTests {
 	}
 
 	@Test
+	void aDeadLetterInAReplaysRangeIsADuplicateOfACopySinceThatReplay() {
+		run((context) -> {
+			this.routes.register(KeyedRoutes.route("readings").transactionSize(10).handler(byte[].class, (a, b) -> {
+			}));
+			share(2, reading(1), reading(2));
+			JdbcTemplate jdbc = new JdbcTemplate(this.database);
+			jdbc.update("update GOBRIDGE_MESSAGE_KEY set EXPIRES_AT = EXPIRES_AT - 120000");
+			long replay = System.currentTimeMillis() - 60_000;
+			handle("readings", reading(3));
+			this.routes.deduplicator("readings").findReplayWith((message) -> replay);
+			assertThat(redrive(reading(3))).as("a copy has written its row since").containsExactly(DUPLICATE);
+			assertThat(redrive(reading(1))).as("its row was deleted").containsExactly(NEW);
+			assertThat(redrive(reading(1))).containsExactly(DUPLICATE);
+			assertThat(share(3, reading(2), reading(3), reading(4))).containsExactly(NEW, DUPLICATE, NEW);
+		});
+	}
+
+	@Test
+	void aKeyOfALongerRetentionIsNotTakenForARecentCopy() {
+		run((context) -> {
+			this.routes.registerRaw("readings");
+			handle("readings", reading(1));
+			new JdbcTemplate(this.database)
+				.update("update GOBRIDGE_MESSAGE_KEY set EXPIRES_AT = EXPIRES_AT + 86400000");
+			long replay = System.currentTimeMillis();
+			this.routes.deduplicator("readings").findReplayWith((message) -> replay);
+			assertThat(redrive(reading(1))).containsExactly(NEW);
+		});
+	}
+
+	@Test
 	void keysOfForm4AreStillKnown() {
 		run((context) -> {
 			this.routes.registerRaw("readings");

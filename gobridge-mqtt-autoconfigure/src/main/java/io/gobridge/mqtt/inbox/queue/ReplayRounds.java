@@ -62,10 +62,17 @@ final class ReplayRounds {
 		this.rounds.removeIf((round) -> round.replay == replay);
 	}
 
-	/** Forgets the replays of erased topics, whose filters may name a device. */
+	/**
+	 * Forgets the filters of erased topics, which may name a device. Their replays stay,
+	 * since an erasure can spare a message that needs their keys.
+	 */
 	void erase(TopicFilter erased) {
-		this.rounds
-			.removeIf((round) -> round.selection.topicFilter() != null && erased.covers(round.selection.topicFilter()));
+		this.rounds.replaceAll((round) -> {
+			BacklogSelection range = round.selection;
+			return (range.topicFilter() == null || !erased.covers(range.topicFilter())) ? round
+					: new Round(round.replay, BacklogSelection.of(range.route(), null, range.olderThan())
+						.since(Objects.requireNonNull(range.from())), round.begunUntil);
+		});
 	}
 
 	/** The number of the latest replay that covers a message of a route, if any. */

@@ -62,8 +62,11 @@ public interface MessageKeys {
 	 * @param plain for the key of a replay, the key that the message has otherwise. It is
 	 * recorded too, but never judged, so that a device's later copy is a duplicate even
 	 * if the route has not handled the original
+	 * @param beside the number of the key's replay, if that does not deliver the message
+	 * itself. Then the plain key is judged, if a copy has stored it since that time
 	 */
-	record Key(byte[] value, byte[] payload, int series, String text, List<Alias> aliases, @Nullable Key plain) {
+	record Key(byte[] value, byte[] payload, int series, String text, List<Alias> aliases, @Nullable Key plain,
+			long beside) {
 
 		/** The number of the stored format of a replay's keys. */
 		private static final byte REPLAY_FORM = 4;
@@ -74,16 +77,17 @@ public interface MessageKeys {
 
 		/** Creates the key of a message that is not being replayed. */
 		public Key(byte[] value, byte[] payload, int series, String text, List<Alias> aliases) {
-			this(value, payload, series, text, aliases, null);
+			this(value, payload, series, text, aliases, null, Replayable.NO_REPLAY);
 		}
 
 		/**
 		 * Returns the key that this message has in one replay. It has the same series and
 		 * text, so that it is sorted next to this key.
 		 * @param replay the number of the replay
+		 * @param delivered whether the replay delivers the message
 		 * @return a key that is unique to the replay, or this key for no replay
 		 */
-		public Key inReplay(long replay) {
+		public Key inReplay(long replay, boolean delivered) {
 			if (replay == Replayable.NO_REPLAY) {
 				return this;
 			}
@@ -91,7 +95,8 @@ public interface MessageKeys {
 			List<Alias> marked = this.aliases.stream()
 				.map((alias) -> new Alias(digest(mark, alias.value), alias.series, alias.text, alias.ambiguous))
 				.toList();
-			return new Key(digest(mark, this.value), this.payload, this.series, this.text, marked, this);
+			return new Key(digest(mark, this.value), this.payload, this.series, this.text, marked, this,
+					delivered ? Replayable.NO_REPLAY : replay);
 		}
 
 		/**

@@ -112,6 +112,20 @@ class ReplayGapTests extends ReplayFixture {
 	}
 
 	@Test
+	void deadLetterKeepsTheKeysOfAReplayWhoseTopicIsErased() {
+		deploy(running("route", "a/#"));
+		MqttDelivery letter = new StoredDelivery("a/1", new byte[1], 1, false, false, null, null, null, null, false,
+				UserProperties.empty(), List.of(), "test", this.clock.now());
+		publish("a/1", "one");
+		BacklogOrder replay = replay(selection("route", "a/1").since(this.start));
+		settle();
+		discard("route", "a/#");
+		deploy(running("route", "a/#"));
+		Inbox inbox = (Inbox) ReflectionTestUtils.getField(control(), "inbox");
+		assertThat(inbox.replayNotes().replayOf(Set.of("route"), letter)).isEqualTo(replay.startedAt().toEpochMilli());
+	}
+
+	@Test
 	void deadLetterKeepsTheKeysOfAReplayBeyondTheRetention() {
 		this.retention = Duration.ofMinutes(1);
 		deploy(running("route", "a/#"));
