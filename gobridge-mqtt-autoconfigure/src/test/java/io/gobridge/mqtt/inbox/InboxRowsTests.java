@@ -220,7 +220,7 @@ class InboxRowsTests {
 		first.appendAll(0, 1, 10, "route");
 		first.appendAll(1, 11, 100, "slow");
 		InboxEntry givenUp = first.reader("route").poll();
-		givenUp.leaveOutOfReplays();
+		givenUp.leaveOutOfReplays(true);
 		first.reader("route").settle(givenUp);
 		first.close();
 		StoredInbox.Tenure tenure = this.rows.takeOver();

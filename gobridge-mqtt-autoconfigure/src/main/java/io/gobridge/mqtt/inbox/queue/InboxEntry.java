@@ -43,6 +43,8 @@ public final class InboxEntry {
 
 	volatile boolean leftOut;
 
+	volatile boolean moved;
+
 	private final QueueKey key;
 
 	/**
@@ -85,8 +87,10 @@ public final class InboxEntry {
 
 	/**
 	 * Keeps the message from its route's replays. Call it before the entry is settled.
+	 * @param moved whether it has become a dead letter or a stored retry
 	 */
-	public void leaveOutOfReplays() {
+	public void leaveOutOfReplays(boolean moved) {
+		this.moved = moved;
 		this.leftOut = true;
 	}
 

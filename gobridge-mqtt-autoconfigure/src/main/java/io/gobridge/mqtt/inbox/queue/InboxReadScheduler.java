@@ -284,7 +284,7 @@ public final class InboxReadScheduler {
 		if (entry.leftOut) {
 			this.queues.kept().note(entry.sequence, KeptMessages.Fate.LEFT_OUT, entry.key().route());
 		}
-		if (entry.leftOut || entry.key().kind() != QueueKey.Kind.ROUTE) {
+		if (entry.moved || entry.key().kind() != QueueKey.Kind.ROUTE) {
 			// The message may be a dead letter now, whose deletion the inbox never sees.
 			this.log.stale().add(entry.sequence);
 		}

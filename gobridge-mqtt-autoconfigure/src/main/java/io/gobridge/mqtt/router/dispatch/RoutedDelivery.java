@@ -857,7 +857,7 @@ public final class RoutedDelivery implements LaneTask, DeferredAcknowledgment.Ta
 			// A replay that begins after the original would take a device's copy for new.
 			// A repeated delivery may have met its own key instead.
 			if (this.settlement != null && !this.delivery.duplicate() && !this.progress.isRetried()) {
-				this.settlement.leaveOutOfReplays();
+				this.settlement.leaveOutOfReplays(false);
 			}
 			release(ArrivalOutcome.DUPLICATE);
 		}
@@ -1020,7 +1020,7 @@ public final class RoutedDelivery implements LaneTask, DeferredAcknowledgment.Ta
 		if (this.settlement != null) {
 			try {
 				if (outcome == ArrivalOutcome.DEAD_LETTERED || outcome == ArrivalOutcome.RETRY_LATER) {
-					this.settlement.leaveOutOfReplays();
+					this.settlement.leaveOutOfReplays(true);
 				}
 				this.recovery.released(this);
 			}

@@ -159,7 +159,7 @@ final class DeadLetterFeed {
 		if (letter != null) {
 			this.written++;
 			if (entry.key().kind() == QueueKey.Kind.ROUTE) {
-				entry.leaveOutOfReplays();
+				entry.leaveOutOfReplays(true);
 			}
 			this.reader.settle(entry);
 			this.routing.inbox().flushJournalSoon();

@@ -48,6 +48,9 @@ final class InboxReceipt implements Settlement {
 	/** Whether the route's replays must not get the message. */
 	volatile boolean leftOut;
 
+	/** Whether it has become a dead letter or a stored retry. */
+	volatile boolean moved;
+
 	/**
 	 * Whether the current call had to go through {@link SuspectSlot}, because the message
 	 * may have caused a crash. Only the thread of that call uses this field.
@@ -135,7 +138,8 @@ final class InboxReceipt implements Settlement {
 	}
 
 	@Override
-	public void leaveOutOfReplays() {
+	public void leaveOutOfReplays(boolean moved) {
+		this.moved = moved;
 		this.leftOut = true;
 	}
 

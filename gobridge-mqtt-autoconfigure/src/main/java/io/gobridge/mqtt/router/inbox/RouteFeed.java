@@ -353,7 +353,7 @@ final class RouteFeed {
 		if (this.replays != null) {
 			this.replays.expired(receipt);
 		}
-		receipt.leaveOutOfReplays();
+		receipt.leaveOutOfReplays(false);
 		settle(receipt, true);
 		return true;
 	}
@@ -371,7 +371,7 @@ final class RouteFeed {
 			}
 			settled.state = State.SETTLED;
 			if (settled.leftOut) {
-				((receipt != null) ? receipt : settled).entry.leaveOutOfReplays();
+				((receipt != null) ? receipt : settled).entry.leaveOutOfReplays(settled.moved);
 			}
 			if (receipt == null) {
 				this.reader.settle(settled.entry);

@@ -68,8 +68,9 @@ public interface Settlement {
 	/**
 	 * Called first if the message has become a dead letter or a stored retry, or is a
 	 * copy of a handled message.
+	 * @param moved whether a store has it now
 	 */
-	default void leaveOutOfReplays() {
+	default void leaveOutOfReplays(boolean moved) {
 	}
 
 	/**

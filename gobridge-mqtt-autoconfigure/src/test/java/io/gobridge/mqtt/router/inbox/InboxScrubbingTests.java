@@ -180,6 +180,19 @@ class InboxScrubbingTests extends ReplayFixture {
 	}
 
 	@Test
+	void messageThatExpiresUnhandledCausesNoRewrite() throws IOException {
+		deploy(paused("route", "a/#"), paused("slow", "b"));
+		receive("a/1", "late", Duration.ofSeconds(1));
+		publish("b", PADDING.repeat(70));
+		leap(Duration.ofSeconds(2));
+		resume("route");
+		String before = storedBytes();
+		pass(HOUR);
+		assertThat(this.handled).isEmpty();
+		assertThat(storedBytes()).isEqualTo(before);
+	}
+
+	@Test
 	void onlyTheSegmentOfADeadLetterIsRewrittenAndOnlyOnce() throws IOException {
 		deploy(picky(), paused("slow", "b"));
 		publish("a/1", "handled");
