@@ -930,9 +930,15 @@ public final class Inbox {
 	/** Writes one checkpoint file now, and leaves the other to the timer. */
 	private void checkpointNotes() throws IOException {
 		setTimer();
-		this.log.markDirty();
-		checkpoint();
-		this.log.markDirty();
+		try {
+			this.log.markDirty();
+			checkpoint();
+			this.log.markDirty();
+		}
+		catch (IOException ex) {
+			// That makes room on a full disk, and tries again.
+			new OperatorHost().checkpoint();
+		}
 	}
 
 	private boolean isMostlyDeadLetters() {

@@ -93,6 +93,13 @@ public final class ReplayNotes {
 		return this.kept.history.rounds.replayOf(ids, message);
 	}
 
+	/** Stores the notes that have failed. The result is false if the inbox is closed. */
+	public CompletableFuture<Boolean> storeAgain() {
+		return durably(this.log::markDirty).thenApply((none) -> true)
+			.exceptionallyCompose((failure) -> (Futures.unwrap(failure) instanceof IllegalStateException)
+					? CompletableFuture.completedFuture(false) : CompletableFuture.failedFuture(failure));
+	}
+
 	/** Whether all notes are stored or have failed, and their callers know it. */
 	public boolean isIdle() {
 		return this.unfinished.get() == 0;

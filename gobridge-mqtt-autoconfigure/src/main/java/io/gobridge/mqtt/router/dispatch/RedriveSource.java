@@ -60,6 +60,9 @@ public final class RedriveSource implements Settlement, Recovery {
 
 	private volatile @Nullable AbandonedRedriveException abandonment;
 
+	/** Whether a batch has taken it, and may be converting it. */
+	private volatile boolean begun;
+
 	private RedriveSource(RouteDispatch dispatch, OpenRedeliveries open, String id, MqttDelivery delivery,
 			MqttDelivery stored, int attempts, Origin origin) {
 		this.stored = stored;
@@ -205,6 +208,10 @@ public final class RedriveSource implements Settlement, Recovery {
 		return this.id;
 	}
 
+	boolean hasBegun() {
+		return this.begun || this.progress.state() != DeliveryState.QUEUED;
+	}
+
 	public boolean isStoredRetry() {
 		return this.origin == Origin.STORED_RETRY;
 	}
@@ -330,6 +337,7 @@ public final class RedriveSource implements Settlement, Recovery {
 
 	@Override
 	public boolean begin(Participant participant) {
+		this.begun = true;
 		return !isStale();
 	}
 

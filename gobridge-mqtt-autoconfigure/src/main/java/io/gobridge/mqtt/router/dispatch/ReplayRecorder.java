@@ -25,4 +25,12 @@ public interface ReplayRecorder {
 		return CompletableFuture.completedFuture(null);
 	}
 
+	/**
+	 * Tries again to store the notes that have failed.
+	 * @return {@code false} if the inbox is closed, and has lost them
+	 */
+	default CompletableFuture<Boolean> storeNotes() {
+		return CompletableFuture.completedFuture(true);
+	}
+
 }

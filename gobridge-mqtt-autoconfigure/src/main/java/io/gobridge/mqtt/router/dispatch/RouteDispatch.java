@@ -16,7 +16,6 @@ import io.gobridge.mqtt.router.lane.Lane;
 import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.lane.Worker;
 import io.gobridge.mqtt.router.settlement.AnsweredRequests;
-import io.gobridge.mqtt.router.settlement.DeliveryState;
 import io.gobridge.mqtt.router.settlement.Settlement;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterStatistics;
@@ -152,9 +151,9 @@ public final class RouteDispatch {
 		return this.replays;
 	}
 
-	/** Whether a dead letter or stored retry is in a handler, or is being noted. */
+	/** Whether a dead letter or stored retry has begun, and is not noted yet. */
 	public boolean hasBegunRedelivery() {
-		return this.redeliveries.all().stream().anyMatch((each) -> each.progress().state() != DeliveryState.QUEUED);
+		return this.redeliveries.all().stream().anyMatch(RedriveSource::hasBegun);
 	}
 
 	/** Has each batch check whether it can still grow. */

@@ -29,6 +29,7 @@ import io.gobridge.mqtt.route.MqttFailureDecision;
 import io.gobridge.mqtt.router.dispatch.FailureVerdict;
 import io.gobridge.mqtt.router.dispatch.OpenRedeliveries;
 import io.gobridge.mqtt.router.dispatch.RedriveSource;
+import io.gobridge.mqtt.router.dispatch.ReplayRecorder;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
 import io.gobridge.mqtt.router.dispatch.RouteTable;
 import io.gobridge.mqtt.router.lane.Route;
@@ -363,7 +364,7 @@ public final class StoredRetries {
 
 	private void ended(StoredRetry message, RouteDispatch route, @Nullable Throwable thrown) {
 		if (thrown == null || Futures.unwrap(thrown) instanceof UnnotedRedriveException) {
-			handled(message, thrown == null);
+			handled(message, route, thrown == null);
 			return;
 		}
 		Throwable failure = Futures.unwrap(thrown);
@@ -399,16 +400,17 @@ public final class StoredRetries {
 	}
 
 	/**
-	 * A running inbox stores a failed note later, and that is better than handling the
-	 * message again and again. A closed inbox does not.
+	 * A retry stays in its store until the inbox has stored its note, or a crash would
+	 * hide it from replays. It is handled again only if the inbox closes before that.
 	 */
-	private void handled(StoredRetry message, boolean noted) {
-		if (noted || !this.stopped) {
+	private void handled(StoredRetry message, RouteDispatch dispatch, boolean noted) {
+		if (noted) {
 			remove(message);
+			return;
 		}
-		else {
-			release(message, Duration.ZERO);
-		}
+		ReplayRecorder replays = dispatch.replays();
+		end(message, () -> replays.storeNotes()
+			.thenCompose((stored) -> stored ? delete(message) : this.store.keep(List.of(message), this.clock.now())));
 	}
 
 	/** Like any message that an operator skips, it becomes a dead letter. */
@@ -446,7 +448,7 @@ public final class StoredRetries {
 				// An earlier attempt may have written the row.
 				dispatch.replays()
 					.redriven(failed.delivery())
-					.whenComplete((none, unnoted) -> handled(message, unnoted == null));
+					.whenComplete((none, unnoted) -> handled(message, dispatch, unnoted == null));
 			}
 			case DEAD_LETTER -> giveUp(message, failed, dispatch, failure);
 			case DEFAULT, RETRY, REDELIVER, RETRY_LATER -> {
@@ -527,7 +529,11 @@ public final class StoredRetries {
 	}
 
 	private void remove(StoredRetry message) {
-		end(message, () -> this.store.remove(message.id()).thenRun(this.records::decrementAndGet));
+		end(message, () -> delete(message));
+	}
+
+	private CompletableFuture<Void> delete(StoredRetry message) {
+		return this.store.remove(message.id()).thenRun(this.records::decrementAndGet);
 	}
 
 	/** Nothing was decided about it. */

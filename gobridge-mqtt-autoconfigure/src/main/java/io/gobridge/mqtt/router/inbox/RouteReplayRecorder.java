@@ -100,4 +100,9 @@ final class RouteReplayRecorder implements ReplayRecorder {
 		});
 	}
 
+	@Override
+	public CompletableFuture<Boolean> storeNotes() {
+		return this.notes.storeAgain();
+	}
+
 }

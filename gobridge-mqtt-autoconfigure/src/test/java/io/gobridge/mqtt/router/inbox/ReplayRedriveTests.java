@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.deadletter.DeadLetter;
@@ -15,6 +16,9 @@ import io.gobridge.mqtt.harness.DeadLetterStores;
 import io.gobridge.mqtt.inbox.queue.BacklogOrder;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.route.BatchRouteHandler;
+import io.gobridge.mqtt.route.MqttBatch;
+import io.gobridge.mqtt.route.MqttRetry;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
@@ -129,9 +133,10 @@ class ReplayRedriveTests extends ReplayFixture {
 	void storedRetryComesAgainOnceItIsHandled() {
 		Duration delay = Duration.ofSeconds(20);
 		this.retryLater = new RetryLater(new RetriesInMemory(), new RouterSettings.Retry(3, delay, 1, delay), 10);
-		deploy(buggy("route").onFailure(OnFailure.RETRY_LATER));
+		deploy(buggy("route").onFailure(OnFailure.RETRY_LATER).retry(MqttRetry.DEFAULT.withMaxRetries(0)));
 		publish("a/1", "bad");
 		settle();
+		assertThat(this.router.storedRetries()).isOne();
 		assertThat(replayable(all("route"))).isZero();
 		this.broken = false;
 		pass(delay);
@@ -175,6 +180,42 @@ class ReplayRedriveTests extends ReplayFixture {
 		running.getFirst().acknowledge();
 		settle();
 		assertThat(started.join().total()).isOne();
+	}
+
+	@Test
+	void replayOfAPausedRouteWaitsForABatchOfRedrivesThatIsBeingConverted() {
+		deploy(buggy("route"));
+		publish("a/1", "bad");
+		settle();
+		List<CompletableFuture<BacklogOrder>> started = new ArrayList<>();
+		deploy(running("route", "a/#").batch(new MqttBatch(10, Duration.ofMillis(1)))
+			.asyncHandler(new BatchRouteHandler() {
+
+				@Override
+				public Object read(MqttDelivery delivery) {
+					if (started.isEmpty()) {
+						pause("route");
+						started.add(control().replay(control().plan(all("route"))));
+						ReplayRedriveTests.this.loop.runReady();
+					}
+					return delivery;
+				}
+
+				@Override
+				public boolean isUndoneByFailure() {
+					return true;
+				}
+
+				@Override
+				public CompletionStage<?> handle(List<Object> elements) {
+					return null;
+				}
+
+			}));
+		CompletableFuture<Void> redrive = redriveOnRoutes("id", this.letters.getFirst().delivery(), "route");
+		settle();
+		assertThat(redrive).isCompleted();
+		assertThat(started.getFirst().join().total()).isOne();
 	}
 
 	@Test
@@ -229,7 +270,7 @@ class ReplayRedriveTests extends ReplayFixture {
 					acknowledgment.acknowledge();
 				}
 				else if (this.retryLater != null) {
-					acknowledgment.redeliver();
+					acknowledgment.fail(new IllegalStateException("bad"));
 				}
 				else {
 					acknowledgment.reject("bad");
