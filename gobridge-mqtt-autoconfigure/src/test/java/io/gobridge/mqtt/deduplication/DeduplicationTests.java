@@ -266,7 +266,15 @@ class DeduplicationTests {
 			}
 		};
 		send("single/a", "k=1");
-		awaitCounts("single", 1, 0, 0);
+		int deadLetters = 0;
+		if (this.kind == DatabaseKind.POSTGRESQL) {
+			// A retry would meet the same error.
+			deadLetters = 1;
+			awaitCounts("single", 0, 0, 1);
+			assertThat(rows()).isEmpty();
+			redriveAll();
+		}
+		awaitCounts("single", 1, 0, deadLetters);
 		assertThat(rows()).containsExactly(1);
 		assertThat(ReadingRoutes.CALLS).hasSize(2);
 	}

@@ -2,7 +2,6 @@ package io.gobridge.mqtt.deduplication;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.SQLTransactionRollbackException;
 import java.util.List;
 
 import com.alibaba.druid.pool.DruidDataSource;
@@ -20,12 +19,11 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * Tests the guard that notices when the transaction of a single message, without
- * de-duplication, is rolled back inside its handler. Runs on one connection to MariaDB.
+ * Tests the transaction that a route begins for a single message, without de-duplication.
+ * Runs on one connection to MariaDB.
  */
 @Tag("slow")
 class LoneTransactionTests {
@@ -72,20 +70,19 @@ class LoneTransactionTests {
 	}
 
 	@Test
-	void aRollbackFailsItsTransactionButNotALaterOneThatCommitsEarly() throws Exception {
-		assertThatException().isThrownBy(() -> handle(() -> {
+	void aHandlersOwnRollbackAndCommitMeanWhatTheyMeanInPlainSpring() throws Exception {
+		handle(() -> {
 			insert(1);
 			this.jdbc.execute("rollback");
 			insert(2);
-		})).withCauseInstanceOf(SQLTransactionRollbackException.class);
-
+		});
 		handle(() -> {
 			insert(3);
 			this.jdbc.execute("commit");
 			insert(4);
 		});
 
-		assertThat(rows()).containsExactly(3, 4);
+		assertThat(rows()).containsExactly(2, 3, 4);
 	}
 
 	@Test
@@ -112,7 +109,7 @@ class LoneTransactionTests {
 	}
 
 	@Test
-	void theGuardCostsThreeRequests() throws Exception {
+	void theGuardCostsNoRequest() throws Exception {
 		long start = requests();
 		this.transaction.execute(() -> this.jdbc.update("insert into reading values (?)", 1));
 		long unguarded = requests() - start;
@@ -120,7 +117,7 @@ class LoneTransactionTests {
 		start = requests();
 		handle(() -> insert(2));
 
-		assertThat(requests() - start).isEqualTo(unguarded + 3);
+		assertThat(requests() - start).isEqualTo(unguarded);
 	}
 
 	private long requests() {

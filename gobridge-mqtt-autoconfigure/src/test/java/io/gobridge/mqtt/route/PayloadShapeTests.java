@@ -146,6 +146,16 @@ class PayloadShapeTests {
 				arguments(Tree.class, "{'Next':".repeat(40) + "{}" + "}".repeat(40), "next", "exact names"));
 	}
 
+	@Test
+	void aNameOfAnotherNumberIsLeftOutWithAWarning(CapturedOutput output) {
+		assertThat(warnings(output,
+				() -> assertThat(application.read(Air.class, json("{'pm2_5':4,'pm1_0':2}"))).usingRecursiveComparison()
+					.isEqualTo(application.read(Air.class, json("{'pm25':4}")))))
+			.singleElement()
+			.asString()
+			.contains("resembles Air.pm10");
+	}
+
 	@ParameterizedTest
 	@MethodSource
 	void anInexactNameFillsEveryKindOfClass(Type type, String inexact, String exact, CapturedOutput output) {
@@ -168,7 +178,7 @@ class PayloadShapeTests {
 				arguments(Unwrapping.class, "{'Open':true,'NAME':'a'}", "{'open':true,'name':'a'}"),
 				arguments(Sensor[].class, "[" + PLUG + "," + plug + "]", "[" + plug + "," + plug + "]"),
 				arguments(Sensor[].class, PLUG, "[" + plug + "]"),
-				arguments(Air.class, "{'pm2_5':4,'-pm10':1,'pm1_0':2}", "{'pm25':4}"),
+				arguments(Air.class, "{'pm2_5':4,'-pm10':1}", "{'pm25':4}"),
 				arguments(Outer.class, "{'Part':{'raw_value':1}}", "{'part':{'rawValue':1}}"),
 				arguments(Outer.class, "{'air':{'PM25':1,'PM10':2}}", "{'air':{'pm10':2}}"));
 	}
