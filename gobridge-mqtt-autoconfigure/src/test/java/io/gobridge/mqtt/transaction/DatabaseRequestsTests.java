@@ -93,7 +93,7 @@ class DatabaseRequestsTests {
 	}
 
 	private void listKeys() {
-		Object key = create("deduplication.StoredKey", new byte[] { 1 }, new byte[] { 2 }, null, false, null);
+		Object key = create("deduplication.StoredKey", new byte[] { 1 }, new byte[] { 2 }, null, false, null, null);
 		list("The insert of one key, and of two", (database) -> {
 			Object table = keyTable(database);
 			invokeMethod(table, "insert", List.of(key), 1L, 1L);
