@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.BadSqlGrammarException;
 
-import io.gobridge.mqtt.message.Replayable;
 import io.gobridge.mqtt.route.DeduplicationKeys;
 import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.runtime.SessionClock;
@@ -163,7 +162,7 @@ final class JdbcMessageKeys implements MessageKeys {
 					.add(new StoredKey(value, key.payload(), kind, name.ambiguous(), plain, StoredKey.ANY_EXPIRY));
 			}
 		}
-		if (plain != null && key.beside() != Replayable.NO_REPLAY) {
+		if (plain != null && key.isBesideReplay()) {
 			candidates
 				.add(new StoredKey(plain.value(), key.payload(), this.kind, false, null, storedSince(key.beside())));
 		}

@@ -81,6 +81,15 @@ public interface MessageKeys {
 		}
 
 		/**
+		 * Returns whether this key is that of a replay which does not deliver the
+		 * message.
+		 * @return whether {@link #beside()} names a replay
+		 */
+		public boolean isBesideReplay() {
+			return this.beside != Replayable.NO_REPLAY;
+		}
+
+		/**
 		 * Returns the key that this message has in one replay. It has the same series and
 		 * text, so that it is sorted next to this key.
 		 * @param replay the number of the replay
