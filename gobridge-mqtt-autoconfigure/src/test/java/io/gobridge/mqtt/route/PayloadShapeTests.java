@@ -148,12 +148,13 @@ class PayloadShapeTests {
 
 	@Test
 	void aNameOfAnotherNumberIsLeftOutWithAWarning(CapturedOutput output) {
-		assertThat(warnings(output,
-				() -> assertThat(application.read(Air.class, json("{'pm2_5':4,'pm1_0':2}"))).usingRecursiveComparison()
-					.isEqualTo(application.read(Air.class, json("{'pm25':4}")))))
-			.singleElement()
-			.asString()
-			.contains("resembles Air.pm10");
+		String sent = "{'pm2_5':4,'pm1_0':2}";
+		assertThat(warnings(output, () -> {
+			for (TestDelivery delivery : List.of(json(sent), cbor(sent), text(sent + "\0"))) {
+				assertThat(application.read(Air.class, delivery)).usingRecursiveComparison()
+					.isEqualTo(application.read(Air.class, json("{'pm25':4}")));
+			}
+		})).hasSize(3).allMatch((warning) -> warning.contains("resembles Air.pm10"));
 	}
 
 	@ParameterizedTest

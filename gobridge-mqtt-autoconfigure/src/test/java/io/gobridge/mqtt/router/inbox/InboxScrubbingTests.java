@@ -5,17 +5,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-import io.gobridge.mqtt.deadletter.DeadLetter;
-import io.gobridge.mqtt.harness.DeadLetterStores;
 import io.gobridge.mqtt.route.MqttRetry;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.route.OnFailure;
-import io.gobridge.mqtt.store.PowerLossDisk;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,28 +22,13 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests that the bytes of dead letters, and of discarded and expired messages, leave the
  * files of a running inbox within an hour.
  */
-class InboxScrubbingTests extends ReplayFixture {
+class InboxScrubbingTests extends FaultyDiskFixture {
 
 	private static final Duration HOUR = Duration.ofHours(1);
-
-	private final List<DeadLetter> letters = new ArrayList<>();
-
-	private PowerLossDisk disk;
 
 	@BeforeEach
 	void withoutRetention() {
 		this.retention = null;
-		this.disk = new PowerLossDisk(this.directory);
-		this.disk.faults().limitTo(64 << 20);
-		this.deadLetters = DeadLetterStores.writingWith((letter) -> {
-			this.letters.add(letter);
-			return CompletableFuture.completedFuture(null);
-		});
-	}
-
-	@Override
-	Path inbox() {
-		return this.disk.directory().resolve(super.inbox().getFileName().toString());
 	}
 
 	@Test

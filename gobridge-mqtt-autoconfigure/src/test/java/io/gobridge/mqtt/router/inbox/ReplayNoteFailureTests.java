@@ -1,14 +1,10 @@
 package io.gobridge.mqtt.router.inbox;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-import io.gobridge.mqtt.deadletter.DeadLetter;
-import io.gobridge.mqtt.harness.DeadLetterStores;
 import io.gobridge.mqtt.route.MqttRetry;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.route.OnFailure;
@@ -16,37 +12,21 @@ import io.gobridge.mqtt.router.failure.RetriesInMemory;
 import io.gobridge.mqtt.router.support.RetryLater;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.store.DiskFaults;
-import io.gobridge.mqtt.store.PowerLossDisk;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests messages that are handled late, while the disk fails to take their notes. */
-class ReplayNoteFailureTests extends ReplayFixture {
+class ReplayNoteFailureTests extends FaultyDiskFixture {
 
 	private static final Duration DELAY = Duration.ofSeconds(20);
-
-	private final List<DeadLetter> letters = new ArrayList<>();
-
-	private PowerLossDisk disk;
 
 	private boolean broken = true;
 
 	@BeforeEach
-	void createDisk() {
-		this.disk = new PowerLossDisk(this.directory);
-		this.disk.faults().limitTo(64 << 20);
+	void storeRetries() {
 		this.retryLater = new RetryLater(new RetriesInMemory(), new RouterSettings.Retry(3, DELAY, 1, DELAY), 10);
-		this.deadLetters = DeadLetterStores.writingWith((letter) -> {
-			this.letters.add(letter);
-			return CompletableFuture.completedFuture(null);
-		});
-	}
-
-	@Override
-	Path inbox() {
-		return this.disk.directory().resolve(super.inbox().getFileName().toString());
 	}
 
 	@Test
