@@ -230,7 +230,7 @@ public final class Inbox {
 		this.mayBeMarked = this.queues.keptFrom() != OwnerTable.KEEPS_NONE || settings.retention() != null;
 		this.retention = new Retention(this.log, this.queues, settings.retention(), settings.ago(),
 				this.journal.followsCrash(), this::rewritten);
-		this.replayNotes = new ReplayNotes(this.log, this.queues, new OperatorHost(), this::checkpointNotes);
+		this.replayNotes = new ReplayNotes(this.log, this.queues, new OperatorHost(), () -> checkpointNow(1));
 		this.replays = new ReplayOperator(this.log, this.queues, this.scheduler, this.scanner, this.retention,
 				this.operator, new OperatorHost());
 		this.qos0Mark = new Qos0Mark(directory.path());
@@ -927,17 +927,31 @@ public final class Inbox {
 		return false;
 	}
 
-	/** Writes one checkpoint file now, and leaves the other to the timer. */
-	private void checkpointNotes() throws IOException {
-		setTimer();
-		try {
-			this.log.markDirty();
-			checkpoint();
+	/**
+	 * Writes the new state to one of the two alternating checkpoint files, or to both.
+	 * The timer writes what is left. If the first write fails on a full disk, the reserve
+	 * file is deleted to make room for a second write.
+	 */
+	private void checkpointNow(int files) throws IOException {
+		IOException failure = null;
+		int stored = 0;
+		for (int i = 0; i < 2 && stored < files; i++) {
+			try {
+				this.log.markDirty();
+				checkpoint();
+				stored++;
+			}
+			catch (IOException ex) {
+				this.log.space().failed(ex);
+				failure = ex;
+			}
+		}
+		if (stored < 2) {
 			this.log.markDirty();
 		}
-		catch (IOException ex) {
-			// That makes room on a full disk, and tries again.
-			new OperatorHost().checkpoint();
+		setTimer();
+		if (stored == 0) {
+			throw Objects.requireNonNull(failure);
 		}
 	}
 
@@ -1068,26 +1082,7 @@ public final class Inbox {
 
 		@Override
 		public void checkpoint() throws IOException {
-			IOException failure = null;
-			boolean stored = false;
-			// Write twice, so that each of the two alternating checkpoint files has the
-			// new state. If the first write fails on a full disk, the reserve file is
-			// deleted to make room for the second write.
-			for (int i = 0; i < 2; i++) {
-				try {
-					Inbox.this.log.markDirty();
-					Inbox.this.checkpoint();
-					stored = true;
-				}
-				catch (IOException ex) {
-					Inbox.this.log.space().failed(ex);
-					failure = ex;
-				}
-			}
-			setTimer();
-			if (!stored) {
-				throw Objects.requireNonNull(failure);
-			}
+			checkpointNow(2);
 		}
 
 		@Override

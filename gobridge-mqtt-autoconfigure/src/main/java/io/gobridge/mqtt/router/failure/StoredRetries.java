@@ -410,7 +410,7 @@ public final class StoredRetries {
 		}
 		ReplayRecorder replays = dispatch.replays();
 		end(message, () -> replays.storeNotes()
-			.thenCompose((stored) -> stored ? delete(message) : this.store.keep(List.of(message), this.clock.now())));
+			.thenCompose((stored) -> stored ? delete(message) : postpone(message, Duration.ZERO)));
 	}
 
 	/** Like any message that an operator skips, it becomes a dead letter. */
@@ -538,7 +538,11 @@ public final class StoredRetries {
 
 	/** Nothing was decided about it. */
 	private void release(StoredRetry message, Duration delay) {
-		end(message, () -> this.store.keep(List.of(message), this.clock.now().plus(delay)));
+		end(message, () -> postpone(message, delay));
+	}
+
+	private CompletableFuture<Void> postpone(StoredRetry message, Duration delay) {
+		return this.store.keep(List.of(message), this.clock.now().plus(delay));
 	}
 
 	/**
