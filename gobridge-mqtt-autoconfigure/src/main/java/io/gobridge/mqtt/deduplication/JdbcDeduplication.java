@@ -131,8 +131,8 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 		}
 		Duration kept = Collections.min(List.of(this.retention.apply(session), FOREVER));
 		this.cleaner.schedule(kept);
-		return new JdbcMessageKeys(databases, transaction, this.application, this.kind.apply(session), this.clock,
-				kept);
+		return new JdbcMessageKeys(databases, transaction, this.application, this.kind.apply(session),
+				() -> this.clock.now().plus(kept).toEpochMilli());
 	}
 
 	@Override

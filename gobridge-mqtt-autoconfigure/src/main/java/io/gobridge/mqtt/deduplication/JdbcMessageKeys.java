@@ -2,13 +2,13 @@ package io.gobridge.mqtt.deduplication;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.WeakHashMap;
-import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -17,7 +17,7 @@ import org.springframework.jdbc.BadSqlGrammarException;
 
 import io.gobridge.mqtt.route.DeduplicationKeys;
 import io.gobridge.mqtt.route.key.MessageKeys;
-import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
 
 /**
@@ -56,9 +56,7 @@ final class JdbcMessageKeys implements MessageKeys {
 
 	private final DeduplicationKeys kind;
 
-	private final SessionClock clock;
-
-	private final Duration retention;
+	private final LongSupplier expiry;
 
 	/**
 	 * For each table, whether the handler's transaction has the isolation READ COMMITTED.
@@ -69,32 +67,26 @@ final class JdbcMessageKeys implements MessageKeys {
 	/**
 	 * Creates a store.
 	 * @param kind how new keys are stored
-	 * @param retention how long a key is kept
+	 * @param expiry when a key that is written now expires, in epoch milliseconds
 	 */
 	JdbcMessageKeys(KeyDatabases databases, HandlerTransaction transaction, String application, DeduplicationKeys kind,
-			SessionClock clock, Duration retention) {
+			LongSupplier expiry) {
 		this.databases = databases;
 		this.transaction = transaction;
 		this.application = application.getBytes(StandardCharsets.UTF_8);
 		this.sorted = new SortedKeyFormat(application);
 		this.kind = kind;
-		this.clock = clock;
-		this.retention = retention;
-	}
-
-	/** When a key that is written now expires, in epoch milliseconds. */
-	private long expiry() {
-		return this.clock.now().plus(this.retention).toEpochMilli();
+		this.expiry = expiry;
 	}
 
 	@Override
 	public <T> T transact(List<Key> keys, boolean redriven, Work<T> work) throws Exception {
 		KeyTable table = currentTable();
-		List<List<StoredKey>> candidates = candidates(table, keys);
+		List<List<StoredKey>> candidates = candidates(table, keys, redriven);
 		Supplier<List<StoredKey>> resolved = candidates.stream().allMatch((each) -> each.size() == 1)
 				? () -> resolveAliases(table, candidates) : lookUp(table, () -> resolveAliases(table, candidates));
 		for (int attempt = 1;; attempt++) {
-			KeyClaim claim = new KeyClaim(table, expiry(), redriven);
+			KeyClaim claim = new KeyClaim(table, this.expiry.getAsLong(), redriven);
 			try {
 				return this.transaction.execute(() -> work.run(claim.make(resolved.get())));
 			}
@@ -112,12 +104,12 @@ final class JdbcMessageKeys implements MessageKeys {
 	@Override
 	public <T> T transactShared(List<Key> keys, Work<T> work) throws Exception {
 		KeyTable table = currentTable();
-		List<List<StoredKey>> candidates = candidates(table, keys);
+		List<List<StoredKey>> candidates = candidates(table, keys, false);
 		Supplier<LateKeys> read = lookUp(table, () -> LateKeys.read(table, resolveAliases(table, candidates)));
 		return this.transaction.execute(() -> {
 			LateKeys late = read.get();
 			T result = work.run(late.verdicts());
-			OpenTransaction.current().writeLast(() -> late.insert(work.usedKeys(keys.size()), expiry()));
+			OpenTransaction.current().writeLast(() -> late.insert(work.usedKeys(keys.size()), this.expiry.getAsLong()));
 			return result;
 		});
 	}
@@ -128,9 +120,17 @@ final class JdbcMessageKeys implements MessageKeys {
 		return table;
 	}
 
-	private List<List<StoredKey>> candidates(KeyTable table, List<Key> keys) {
+	private List<List<StoredKey>> candidates(KeyTable table, List<Key> keys, boolean redriven) {
 		List<DeduplicationKeys> kinds = kindsIn(table);
-		return keys.stream().map((key) -> candidates(key, kinds)).toList();
+		return keys.stream().map((key) -> {
+			List<StoredKey> candidates = candidates(key, kinds);
+			if (key.beside()) {
+				// A copy's row has stayed, or the replay brings it back.
+				candidates(Objects.requireNonNull(key.plain()), kinds)
+					.forEach((plain) -> candidates.add(plain.onlyOfCopies(redriven)));
+			}
+			return candidates;
+		}).toList();
 	}
 
 	/**
@@ -159,22 +159,10 @@ final class JdbcMessageKeys implements MessageKeys {
 				byte[] value = (kind == DeduplicationKeys.SORTED)
 						? this.sorted.key(digest, name.series(), KeyNumbers.in(name.text())) : digest;
 				candidates
-					.add(new StoredKey(value, key.payload(), kind, name.ambiguous(), plain, StoredKey.ANY_EXPIRY));
+					.add(new StoredKey(value, key.payload(), kind, name.ambiguous(), plain, key.arrival(), false));
 			}
 		}
-		if (plain != null && key.isBesideReplay()) {
-			candidates
-				.add(new StoredKey(plain.value(), key.payload(), this.kind, false, null, storedSince(key.beside())));
-		}
 		return candidates;
-	}
-
-	/**
-	 * Tells by its expiry whether a key was stored after a replay had begun, and so after
-	 * the deletion of its range's rows. A later expiry is that of a longer retention.
-	 */
-	private LongPredicate storedSince(long replay) {
-		return (expiresAt) -> expiresAt - this.retention.toMillis() > replay && expiresAt <= expiry();
 	}
 
 	/**
@@ -223,11 +211,12 @@ final class JdbcMessageKeys implements MessageKeys {
 		if (rows.isEmpty()) {
 			return candidates.get(0);
 		}
-		List<StoredKey> stored = candidates.stream().filter((candidate) -> {
-			KeyTable.Row row = rows.get(ByteBuffer.wrap(candidate.value()));
-			return row != null && candidate.expiry().test(row.expiresAt());
-		}).toList();
-		Stream<StoredKey> samePayload = stored.stream().filter((candidate) -> candidate.isRecordedIn(rows));
+		List<StoredKey> stored = candidates.stream()
+			.filter((candidate) -> rows.containsKey(ByteBuffer.wrap(candidate.value())))
+			.filter((candidate) -> !candidate.copyOnly() || candidate.verdictIn(rows) != Verdict.DUPLICATE)
+			.toList();
+		Stream<StoredKey> samePayload = stored.stream()
+			.filter((candidate) -> candidate.verdictIn(rows) != Verdict.REUSED);
 		Stream<StoredKey> sameKey = stored.stream().filter((candidate) -> !candidate.ambiguous());
 		return Stream.concat(samePayload, sameKey).findFirst().orElse(candidates.get(0));
 	}

@@ -6,7 +6,9 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 import org.springframework.dao.ConcurrencyFailureException;
 
@@ -81,6 +83,9 @@ final class KeyClaim {
 				this.table.awaitStandbyFor(keys.get(0));
 			}
 		}
+		if (this.redriven) {
+			recordPayloads(keys, verdicts);
+		}
 		if (!this.written.isEmpty()) {
 			this.table.census().strays().sample(transaction, this.written.get(0), this.expiresAt);
 		}
@@ -91,12 +96,29 @@ final class KeyClaim {
 		return verdicts;
 	}
 
+	/**
+	 * Records the payloads of the redrives that are new to a replay under their plain
+	 * keys, which may have other payloads. A later copy is then a duplicate.
+	 */
+	private void recordPayloads(List<StoredKey> keys, List<Verdict> verdicts) {
+		List<StoredKey> payloads = IntStream.range(0, keys.size())
+			.filter((i) -> verdicts.get(i) == Verdict.NEW)
+			.mapToObj((i) -> keys.get(i).plain())
+			.filter(Objects::nonNull)
+			.map(StoredKey::withPayload)
+			.sorted(StoredKey.ORDER)
+			.toList();
+		if (!payloads.isEmpty()) {
+			this.table.insert(payloads, KeyClaims.newFinal(), this.expiresAt);
+		}
+	}
+
 	private Map<ByteBuffer, KeyTable.Row> findReplacingPending(List<StoredKey> keys, List<StoredKey> distinct) {
 		Map<ByteBuffer, KeyTable.Row> rows = this.table.findWithPayloads(keys);
 		boolean released = false;
 		for (Map.Entry<ByteBuffer, KeyTable.Row> row : rows.entrySet()) {
 			long claim = row.getValue().claim();
-			if (claim != this.id && KeyClaims.isPending(claim)) {
+			if (!KeyClaims.isOfTransaction(claim, this.id) && KeyClaims.isPending(claim)) {
 				if (!this.table.release(row.getKey().array(), claim)) {
 					throw new ConcurrencyFailureException("A pending key has changed since it was read");
 				}
@@ -115,15 +137,13 @@ final class KeyClaim {
 		if (row == null) {
 			throw new ConcurrencyFailureException("A known key was deleted before it could be read");
 		}
-		if (first && row.claim() == this.id) {
+		if (first && KeyClaims.isOfTransaction(row.claim(), this.id)) {
 			this.written.add(key.value());
 			return Verdict.NEW;
 		}
-		if (key.isRecordedIn(rows)) {
-			return Verdict.DUPLICATE;
-		}
-		if (!this.redriven) {
-			return Verdict.REUSED;
+		Verdict verdict = key.verdictIn(rows);
+		if (verdict != Verdict.REUSED || !this.redriven) {
+			return verdict;
 		}
 		StoredKey second = key.withPayload();
 		// Extend the expiry of the key's original row to that of the row for the new
@@ -133,6 +153,7 @@ final class KeyClaim {
 			return Verdict.DUPLICATE;
 		}
 		this.written.add(second.value());
+		rows.put(ByteBuffer.wrap(second.value()), second.row());
 		return Verdict.NEW;
 	}
 

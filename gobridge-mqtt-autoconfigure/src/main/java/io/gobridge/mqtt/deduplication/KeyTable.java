@@ -57,13 +57,14 @@ final class KeyTable {
 
 	private static final String SKIP_KNOWN = " ON CONFLICT (KEY_DIGEST) DO NOTHING";
 
-	private static final String INSERT_ARRAYS = "INSERT" + INTO + "SELECT K, P, ?, ? FROM UNNEST(?, ?) AS BATCH (K, P)";
+	private static final String INSERT_ARRAYS = "INSERT" + INTO
+			+ "SELECT K, P, C, ? FROM UNNEST(?, ?, ?) AS BATCH (K, P, C)";
 
 	/** Two inserts in one request. Counting the rows of the first makes it run first. */
 	private static final String INSERT_AFTER_PLAIN = "WITH PLAIN AS (" + INSERT_ARRAYS + SKIP_KNOWN + " RETURNING 1) "
 			+ INSERT_ARRAYS + ", (SELECT COUNT(*) FROM PLAIN) AS DONE";
 
-	private static final String COLUMNS = "SELECT KEY_DIGEST, PAYLOAD_DIGEST, CLAIM, EXPIRES_AT FROM GOBRIDGE_MESSAGE_KEY WHERE ";
+	private static final String COLUMNS = "SELECT KEY_DIGEST, PAYLOAD_DIGEST, CLAIM FROM GOBRIDGE_MESSAGE_KEY WHERE ";
 
 	/**
 	 * Asks PostgreSQL whether the database user may lock rows, as
@@ -165,12 +166,13 @@ final class KeyTable {
 	private static int bind(PreparedStatement statement, int before, List<StoredKey> keys, long claim, long expiresAt)
 			throws SQLException {
 		Connection connection = statement.getConnection();
-		statement.setLong(before + 1, claim);
-		statement.setLong(before + 2, expiresAt);
-		statement.setArray(before + 3,
+		statement.setLong(before + 1, expiresAt);
+		statement.setArray(before + 2,
 				connection.createArrayOf("bytea", keys.stream().map(StoredKey::value).toArray(byte[][]::new)));
-		statement.setArray(before + 4,
+		statement.setArray(before + 3,
 				connection.createArrayOf("bytea", keys.stream().map(StoredKey::payload).toArray(byte[][]::new)));
+		statement.setArray(before + 4, connection.createArrayOf("int8",
+				keys.stream().map((key) -> KeyClaims.ofRow(claim, key.arrival())).toArray(Long[]::new)));
 		return before + 4;
 	}
 
@@ -185,7 +187,8 @@ final class KeyTable {
 
 	private static Object[] values(List<StoredKey> keys, long claim, long expiresAt) {
 		return keys.stream()
-			.flatMap((key) -> Stream.<Object>of(key.value(), key.payload(), claim, expiresAt))
+			.flatMap((key) -> Stream.<Object>of(key.value(), key.payload(), KeyClaims.ofRow(claim, key.arrival()),
+					expiresAt))
 			.toArray();
 	}
 
@@ -193,7 +196,7 @@ final class KeyTable {
 	Map<ByteBuffer, Row> find(List<byte[]> keys) {
 		Map<ByteBuffer, Row> found = new HashMap<>();
 		RowCallbackHandler collect = (row) -> found.put(ByteBuffer.wrap(row.getBytes(1)),
-				new Row(row.getBytes(2), row.getLong(3), row.getLong(4)));
+				new Row(row.getBytes(2), row.getLong(3)));
 		if (this.schema.database().tables().bulkWrite() == BulkWrite.ARRAYS) {
 			// The keys are literals, not parameters: the database caches the plan of a
 			// prepared statement, and a plan from when the table was small would scan the
@@ -313,8 +316,11 @@ final class KeyTable {
 
 	private int replaceClaim(List<byte[]> keys, long claim) {
 		String table = "GOBRIDGE_MESSAGE_KEY" + this.schema.database().sql().primaryKeyHint();
-		return this.jdbc.update("UPDATE " + table + " SET CLAIM = ? WHERE CLAIM = ? AND " + anyOf(keys),
-				Stream.concat(Stream.of(KeyClaims.newFinal(), claim), keys.stream()).toArray());
+		return this.jdbc
+			.update("UPDATE " + table + " SET CLAIM = CLAIM - ? + ? WHERE CLAIM BETWEEN ? AND ? AND " + anyOf(keys),
+					Stream
+						.concat(Stream.of(claim, KeyClaims.newFinal(), claim, claim | KeyClaims.ARRIVAL), keys.stream())
+						.toArray());
 	}
 
 	/**
@@ -392,7 +398,7 @@ final class KeyTable {
 		return JdbcStatements.parts(all, PART).stream();
 	}
 
-	record Row(byte[] payload, long claim, long expiresAt) {
+	record Row(byte[] payload, long claim) {
 	}
 
 	record ExpiredKey(byte[] key, long expiresAt) {

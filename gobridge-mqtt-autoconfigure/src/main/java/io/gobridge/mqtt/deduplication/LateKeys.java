@@ -34,14 +34,11 @@ record LateKeys(KeyTable table, List<StoredKey> keys, List<Verdict> verdicts) {
 		for (StoredKey key : keys) {
 			// Add each new key to the rows, so that a later copy in the same transaction
 			// counts as a duplicate.
-			if (rows.putIfAbsent(ByteBuffer.wrap(key.value()), new KeyTable.Row(key.payload(), 0, 0)) == null) {
-				verdicts.add(Verdict.NEW);
-			}
-			else {
-				verdicts.add(key.isRecordedIn(rows) ? Verdict.DUPLICATE : Verdict.REUSED);
-			}
+			KeyTable.Row row = key.row();
+			boolean fresh = rows.putIfAbsent(ByteBuffer.wrap(key.value()), row) == null;
+			verdicts.add(fresh ? Verdict.NEW : key.verdictIn(rows));
 			if (key.plain() != null) {
-				rows.putIfAbsent(ByteBuffer.wrap(key.plain().value()), new KeyTable.Row(key.payload(), 0, 0));
+				rows.putIfAbsent(ByteBuffer.wrap(key.plain().value()), row);
 			}
 		}
 		return new LateKeys(table, keys, verdicts);

@@ -4,10 +4,11 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Map;
-import java.util.function.LongPredicate;
+import java.util.Objects;
 
 import io.gobridge.mqtt.route.DeduplicationKeys;
 import io.gobridge.mqtt.route.key.MessageKeys;
+import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,24 +20,43 @@ import org.jspecify.annotations.Nullable;
  * @param ambiguous whether a stored row with this key only identifies the message if the
  * payload matches too
  * @param plain the {@linkplain MessageKeys.Key#plain() plain key} of a replayed message
- * @param expiry as an alias, the key counts only if this accepts the expiry of its row
+ * @param arrival when the message was received, in epoch milliseconds
+ * @param copyOnly whether a stored row with this key only counts if another message has
+ * written it
  */
 record StoredKey(byte[] value, byte[] payload, DeduplicationKeys kind, boolean ambiguous, @Nullable StoredKey plain,
-		LongPredicate expiry) {
-
-	static final LongPredicate ANY_EXPIRY = (time) -> true;
+		long arrival, boolean copyOnly) {
 
 	/** The order in which keys are inserted, so that two batches cannot deadlock. */
 	static final Comparator<StoredKey> ORDER = Comparator.comparing(StoredKey::value, Arrays::compareUnsigned);
 
 	/**
-	 * Whether the rows have this key with this payload, either in the key's own row or in
-	 * the extra row of {@link #withPayload()}.
+	 * Judges the message by rows that have its key. Its payload may be in the key's own
+	 * row, or in the extra row of {@link #withPayload()}.
 	 */
-	boolean isRecordedIn(Map<ByteBuffer, KeyTable.Row> rows) {
-		KeyTable.Row row = rows.get(ByteBuffer.wrap(this.value));
-		return row != null && (Arrays.equals(row.payload(), this.payload)
-				|| rows.containsKey(ByteBuffer.wrap(withPayload().value())));
+	Verdict verdictIn(Map<ByteBuffer, KeyTable.Row> rows) {
+		KeyTable.Row row = Objects.requireNonNull(rows.get(ByteBuffer.wrap(this.value)));
+		if (!Arrays.equals(row.payload(), this.payload)) {
+			row = rows.get(ByteBuffer.wrap(withPayload().value()));
+		}
+		if (row == null) {
+			return Verdict.REUSED;
+		}
+		return KeyClaims.isOfMessage(row.claim(), this.arrival) ? Verdict.DUPLICATE : Verdict.COPY;
+	}
+
+	/** The row by which later messages of the same transaction are judged. */
+	KeyTable.Row row() {
+		return new KeyTable.Row(this.payload, KeyClaims.ofRow(0, this.arrival));
+	}
+
+	/**
+	 * Returns this key as an alias that counts only if another message has stored it. For
+	 * a redrive the payload must match too. Otherwise the redrive would commit under this
+	 * key, and its repetition would not know that it has followed the replay.
+	 */
+	StoredKey onlyOfCopies(boolean redriven) {
+		return new StoredKey(this.value, this.payload, this.kind, this.ambiguous || redriven, null, this.arrival, true);
 	}
 
 	/**
@@ -48,7 +68,7 @@ record StoredKey(byte[] value, byte[] payload, DeduplicationKeys kind, boolean a
 		byte[] digest = MessageKeys.Key.digest(this.value, this.payload);
 		byte[] second = (this.kind == DeduplicationKeys.SORTED) ? SortedKeyFormat.beside(this.value, digest) : digest;
 		return new StoredKey(second, this.payload, this.kind, false,
-				(this.plain != null) ? this.plain.withPayload() : null, ANY_EXPIRY);
+				(this.plain != null) ? this.plain.withPayload() : null, this.arrival, false);
 	}
 
 }

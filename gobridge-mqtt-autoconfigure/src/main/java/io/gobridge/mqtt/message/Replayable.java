@@ -33,4 +33,15 @@ public interface Replayable {
 		return topic != null && topic.startsWith(NOWHERE);
 	}
 
+	/** Why the replays of a route must not get a message that it has settled. */
+	enum LeftOut {
+
+		/** It is a copy of a handled message, or has expired. */
+		DROPPED,
+
+		/** It has become a dead letter or a stored retry. */
+		MOVED
+
+	}
+
 }

@@ -49,8 +49,7 @@ public final class TransactedMessage {
 
 	private static MessageKeys.Key inReplay(MessageKeys.Key key, MqttDelivery delivery,
 			ToLongFunction<MqttDelivery> replays) {
-		long replay = replays.applyAsLong(delivery);
-		return key.inReplay(replay, replay == Replayable.replayOf(delivery));
+		return key.inReplay(replays.applyAsLong(delivery), Replayable.replayOf(delivery) == Replayable.NO_REPLAY);
 	}
 
 	/**

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
@@ -180,13 +181,13 @@ public final class TransactionalHandler {
 	 * route does not de-duplicate, the handler is called again without the transaction.
 	 * @param redriven whether the message is a dead letter that an operator has
 	 * resubmitted
-	 * @param duplicate runs if the message was handled before
+	 * @param duplicate gets the verdict if the message was handled before
 	 * @return the replies to send, or {@code null}
 	 * @throws Exception if the message was not handled, or if it is unknown whether the
 	 * transaction has committed
 	 */
 	public @Nullable CompletionStage<?> handle(MqttDelivery delivery, Acknowledgment acknowledgment, boolean redriven,
-			Runnable duplicate) throws Exception {
+			Consumer<Verdict> duplicate) throws Exception {
 		Committed committed;
 		try {
 			TransactedMessage message = read(delivery, acknowledgment);
@@ -201,11 +202,12 @@ public final class TransactionalHandler {
 		catch (TransactedMessage.GivenBackException ex) {
 			return null;
 		}
-		if (committed.verdicts().get(0) == Verdict.REUSED) {
+		Verdict verdict = committed.verdicts().getFirst();
+		if (verdict == Verdict.REUSED) {
 			throw keyReused();
 		}
-		if (committed.verdicts().get(0) == Verdict.DUPLICATE) {
-			duplicate.run();
+		if (verdict != Verdict.NEW) {
+			duplicate.accept(verdict);
 		}
 		return committed.replies();
 	}

@@ -11,6 +11,7 @@ import javax.sql.DataSource;
 
 import io.gobridge.mqtt.deadletter.StoredDelivery;
 import io.gobridge.mqtt.message.CallDelivery;
+import io.gobridge.mqtt.message.Replayable;
 import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.route.DeduplicationKeys;
 import io.gobridge.mqtt.route.TransactedMessage;
@@ -29,7 +30,9 @@ import org.springframework.boot.test.context.runner.ContextConsumer;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
+import static io.gobridge.mqtt.route.key.MessageKeys.Verdict.COPY;
 import static io.gobridge.mqtt.route.key.MessageKeys.Verdict.DUPLICATE;
 import static io.gobridge.mqtt.route.key.MessageKeys.Verdict.NEW;
 import static io.gobridge.mqtt.route.key.MessageKeys.Verdict.REUSED;
@@ -89,7 +92,7 @@ class ReplayKeysTests {
 	void aKeyThatIsReusedWithinAReplayCommitsOnceAsARedrive() {
 		run((context) -> {
 			this.routes.registerRaw("readings");
-			StoredDelivery other = message("{\"id\":1,\"value\":2}");
+			StoredDelivery other = message("{\"id\":1,\"value\":2}", 0);
 			assertThat(handle("readings", reading(1).replayedBy(FIRST), other.replayedBy(FIRST))).containsExactly(NEW,
 					REUSED);
 
@@ -129,33 +132,90 @@ class ReplayKeysTests {
 	}
 
 	@Test
-	void aDeadLetterInAReplaysRangeIsADuplicateOfACopySinceThatReplay() {
+	void aKeyTellsItsOwnMessageFromACopy() {
 		run((context) -> {
 			this.routes.register(KeyedRoutes.route("readings").transactionSize(10).handler(byte[].class, (a, b) -> {
 			}));
-			share(2, reading(1), reading(2));
-			JdbcTemplate jdbc = new JdbcTemplate(this.database);
-			jdbc.update("update GOBRIDGE_MESSAGE_KEY set EXPIRES_AT = EXPIRES_AT - 120000");
-			long replay = System.currentTimeMillis() - 60_000;
-			handle("readings", reading(3));
-			this.routes.deduplicator("readings").findReplayWith((message) -> replay);
-			assertThat(redrive(reading(3))).as("a copy has written its row since").containsExactly(DUPLICATE);
-			assertThat(redrive(reading(1))).as("its row was deleted").containsExactly(NEW);
-			assertThat(redrive(reading(1))).containsExactly(DUPLICATE);
-			assertThat(share(3, reading(2), reading(3), reading(4))).containsExactly(NEW, DUPLICATE, NEW);
+			assertThat(handle("readings", reading(1, 10))).containsExactly(NEW);
+			assertThat(handle("readings", reading(2, 20), reading(3, 30), reading(2, 21))).containsExactly(NEW, NEW,
+					COPY);
+			assertThat(share(3, reading(4, 40), reading(5, 50), reading(4, 41))).containsExactly(NEW, NEW, COPY);
+
+			for (int id = 1; id <= 5; id++) {
+				StoredDelivery[] both = { reading(id, 10 * id), reading(id, 10 * id + 1) };
+				assertThat(handle("readings", both)).containsExactly(DUPLICATE, COPY);
+				assertThat(share(2, both)).containsExactly(DUPLICATE, COPY);
+			}
 		});
 	}
 
 	@Test
-	void aKeyOfALongerRetentionIsNotTakenForARecentCopy() {
+	void aMessageBesideAReplayCommitsAgainUnlessACopyHasTheRow() {
+		run((context) -> {
+			this.routes.register(KeyedRoutes.route("readings").transactionSize(10).handler(byte[].class, (a, b) -> {
+			}));
+			handle("readings", reading(1, 10), reading(2, 20), reading(3, 31));
+			this.routes.deduplicator("readings").findReplayWith((message) -> FIRST);
+
+			assertThat(redrive(reading(3, 30))).as("a copy has written its row").containsExactly(COPY);
+			assertThat(redrive(reading(1, 10))).as("its row was deleted").containsExactly(NEW);
+			assertThat(redrive(reading(1, 10))).containsExactly(DUPLICATE);
+			assertThat(share(3, reading(2, 20), reading(3, 30), reading(4, 40))).containsExactly(NEW, COPY, NEW);
+			assertThat(redrive(reading(4, 40))).containsExactly(DUPLICATE);
+		});
+	}
+
+	@Test
+	void aReusedKeyBesideAReplayCommitsOnceAsARedrive() {
+		run((context) -> {
+			this.routes.registerRaw("readings");
+			StoredDelivery committed = message("{\"id\":1,\"value\":2}", 11);
+			StoredDelivery waiting = message("{\"id\":1,\"value\":3}", 12);
+			handle("readings", reading(1, 10));
+			redrive(committed);
+			this.routes.deduplicator("readings").findReplayWith((message) -> FIRST);
+
+			assertThat(handle("readings", waiting)).containsExactly(REUSED);
+			for (StoredDelivery letter : List.of(committed, waiting)) {
+				assertThat(redrive(letter)).containsExactly(NEW);
+				assertThat(redrive(letter)).containsExactly(DUPLICATE);
+			}
+			this.routes.deduplicator("readings").findReplayWith(Replayable::replayOf);
+			assertThat(handle("readings", message("{\"id\":1,\"value\":3}", 13))).containsExactly(COPY);
+		});
+	}
+
+	@Test
+	void aCopyInABatchOfRedrivesWithAReusedKeyIsACopy() {
+		run((context) -> {
+			this.routes.registerRaw("readings");
+			handle("readings", reading(1, 10));
+			String other = "{\"id\":1,\"value\":2}";
+
+			assertThat(redrive(message(other, 11), message(other, 12))).containsExactly(NEW, COPY);
+		});
+	}
+
+	@Test
+	void aDeadLetterOfAnEarlierReplayCommitsWhoeverHasStoredItsPlainKey() {
+		run((context) -> {
+			this.routes.registerRaw("readings");
+			handle("readings", reading(1, 11));
+			this.routes.deduplicator("readings").findReplayWith((message) -> SECOND);
+
+			assertThat(redrive(reading(1, 10).replayedBy(FIRST))).containsExactly(NEW);
+		});
+	}
+
+	@Test
+	void claimsOfForm3AreStillKnown() {
 		run((context) -> {
 			this.routes.registerRaw("readings");
 			handle("readings", reading(1));
-			new JdbcTemplate(this.database)
-				.update("update GOBRIDGE_MESSAGE_KEY set EXPIRES_AT = EXPIRES_AT + 86400000");
-			long replay = System.currentTimeMillis();
-			this.routes.deduplicator("readings").findReplayWith((message) -> replay);
-			assertThat(redrive(reading(1))).containsExactly(NEW);
+			new ResourceDatabasePopulator(new ClassPathResource("released-data/key-claims-3/final.sql"))
+				.execute(this.database);
+
+			assertThat(handle("readings", reading(1, 1_772_359_200_123L), reading(1))).containsExactly(DUPLICATE, COPY);
 		});
 	}
 
@@ -171,7 +231,7 @@ class ReplayKeysTests {
 					HexFormat.of().parseHex(row[0]), HexFormat.of().parseHex(row[1]), Long.MAX_VALUE);
 
 			assertThat(handle("readings", reading(1).replayedBy(FIRST), reading(1).replayedBy(SECOND)))
-				.containsExactly(DUPLICATE, NEW);
+				.containsExactly(COPY, NEW);
 		});
 	}
 
@@ -189,8 +249,8 @@ class ReplayKeysTests {
 		return this.routes.deduplicator(route).handle(read(route, deliveries), false).verdicts();
 	}
 
-	private List<Verdict> redrive(StoredDelivery delivery) throws Exception {
-		return this.routes.deduplicator("readings").handle(read("readings", delivery), true).verdicts();
+	private List<Verdict> redrive(StoredDelivery... deliveries) throws Exception {
+		return this.routes.deduplicator("readings").handle(read("readings", deliveries), true).verdicts();
 	}
 
 	private List<Verdict> share(int admitted, StoredDelivery... deliveries) throws Exception {
@@ -206,12 +266,16 @@ class ReplayKeysTests {
 	}
 
 	private static StoredDelivery reading(int id) {
-		return message("{\"id\":" + id + "}");
+		return reading(id, 0);
 	}
 
-	private static StoredDelivery message(String payload) {
+	private static StoredDelivery reading(int id, long arrival) {
+		return message("{\"id\":" + id + "}", arrival);
+	}
+
+	private static StoredDelivery message(String payload, long arrival) {
 		return new StoredDelivery("a", payload.getBytes(StandardCharsets.UTF_8), 1, false, false, null, null, null,
-				null, false, UserProperties.empty(), List.of(), "default", Instant.EPOCH);
+				null, false, UserProperties.empty(), List.of(), "default", Instant.ofEpochMilli(arrival));
 	}
 
 	/** Lets the first messages join a shared transaction. */

@@ -12,7 +12,7 @@ public final class TestKeys {
 
 	/** A key that has no aliases, and no series or text to be sorted by. */
 	public static Key of(byte[] value, byte[] payload) {
-		return new Key(value, payload, 0, "", List.of());
+		return new Key(value, payload, 0, "", List.of(), 0);
 	}
 
 }

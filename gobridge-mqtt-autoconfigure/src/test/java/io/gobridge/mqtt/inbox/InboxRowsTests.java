@@ -12,6 +12,7 @@ import javax.sql.DataSource;
 
 import io.gobridge.mqtt.deadletter.StoredDelivery;
 import io.gobridge.mqtt.inbox.queue.InboxEntry;
+import io.gobridge.mqtt.message.Replayable.LeftOut;
 import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.replica.volume.StoredInbox;
 import io.gobridge.mqtt.session.Degradation.Reason;
@@ -220,7 +221,7 @@ class InboxRowsTests {
 		first.appendAll(0, 1, 10, "route");
 		first.appendAll(1, 11, 100, "slow");
 		InboxEntry givenUp = first.reader("route").poll();
-		givenUp.leaveOutOfReplays(true);
+		givenUp.leaveOutOfReplays(LeftOut.MOVED);
 		first.reader("route").settle(givenUp);
 		first.close();
 		StoredInbox.Tenure tenure = this.rows.takeOver();

@@ -16,6 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 import org.junit.jupiter.api.Test;
+
 import org.springframework.beans.BeanUtils;
 import org.springframework.boot.sql.init.DatabaseInitializationMode;
 import org.springframework.core.NestedExceptionUtils;
@@ -93,7 +94,8 @@ class DatabaseRequestsTests {
 	}
 
 	private void listKeys() {
-		Object key = create("deduplication.StoredKey", new byte[] { 1 }, new byte[] { 2 }, null, false, null, null);
+		Object key = create("deduplication.StoredKey", new byte[] { 1 }, new byte[] { 2 }, null, false, null, 0L,
+				false);
 		list("The insert of one key, and of two", (database) -> {
 			Object table = keyTable(database);
 			invokeMethod(table, "insert", List.of(key), 1L, 1L);

@@ -34,7 +34,7 @@ class TestMessageKeysTests {
 	}
 
 	private static List<Key> keyWithPayload(int payload) {
-		return List.of(new Key(new byte[] { 1 }, new byte[] { (byte) payload }, 0, "order-1", List.of()));
+		return List.of(new Key(new byte[] { 1 }, new byte[] { (byte) payload }, 0, "order-1", List.of(), 0));
 	}
 
 }

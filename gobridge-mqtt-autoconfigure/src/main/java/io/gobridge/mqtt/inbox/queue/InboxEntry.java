@@ -6,6 +6,7 @@ import io.gobridge.mqtt.deadletter.StoredDelivery;
 import io.gobridge.mqtt.inbox.log.InboxRecord;
 import io.gobridge.mqtt.inbox.log.RecordOwner;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.message.Replayable.LeftOut;
 import io.gobridge.mqtt.runtime.HeapSize;
 import org.jspecify.annotations.Nullable;
 
@@ -41,9 +42,7 @@ public final class InboxEntry {
 	/** The bytes that the reader has borrowed from an overdraft for this entry. */
 	int overdrawn;
 
-	volatile boolean leftOut;
-
-	volatile boolean moved;
+	volatile @Nullable LeftOut leftOut;
 
 	private final QueueKey key;
 
@@ -87,11 +86,9 @@ public final class InboxEntry {
 
 	/**
 	 * Keeps the message from its route's replays. Call it before the entry is settled.
-	 * @param moved whether it has become a dead letter or a stored retry
 	 */
-	public void leaveOutOfReplays(boolean moved) {
-		this.moved = moved;
-		this.leftOut = true;
+	public void leaveOutOfReplays(LeftOut reason) {
+		this.leftOut = reason;
 	}
 
 	public QueueKey key() {

@@ -14,6 +14,7 @@ import io.gobridge.mqtt.inbox.log.InboxLog;
 import io.gobridge.mqtt.inbox.log.InboxRecord;
 import io.gobridge.mqtt.inbox.log.Segment;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.message.Replayable.LeftOut;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -281,10 +282,10 @@ public final class InboxReadScheduler {
 	}
 
 	public void finish(InboxEntry entry) {
-		if (entry.leftOut) {
+		if (entry.leftOut != null) {
 			this.queues.kept().note(entry.sequence, KeptMessages.Fate.LEFT_OUT, entry.key().route());
 		}
-		if (entry.moved || entry.key().kind() != QueueKey.Kind.ROUTE) {
+		if (entry.leftOut == LeftOut.MOVED || entry.key().kind() != QueueKey.Kind.ROUTE) {
 			// The message may be a dead letter now, whose deletion the inbox never sees.
 			this.log.stale().add(entry.sequence);
 		}

@@ -184,7 +184,7 @@ public final class ProgressJournal {
 	 * finished.
 	 */
 	public void noteIfLeftOut(InboxEntry entry, long keptFrom) {
-		if (entry.leftOut && entry.sequence >= keptFrom) {
+		if (entry.leftOut != null && entry.sequence >= keptFrom) {
 			this.recording.run(() -> add(JournalEvent.FINISHED, -entry.owner.number, entry.sequence));
 		}
 	}

@@ -22,8 +22,9 @@ import io.gobridge.mqtt.topic.TopicFilter;
  * before a crash or a failed commit. Under that key it would be dropped as a duplicate,
  * although its row was deleted for the replay.
  * <p>
- * Messages that the route cannot have begun before the replay keep their plain keys, so
- * that a device's copy stays a duplicate. Thread-safe.
+ * Such a message is still a duplicate if another message has stored its plain key, which
+ * takes a query to find out. So messages that the route cannot have begun before the
+ * replay just keep their plain keys. Thread-safe.
  */
 final class ReplayRounds {
 

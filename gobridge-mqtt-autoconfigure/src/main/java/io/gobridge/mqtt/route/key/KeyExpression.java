@@ -199,7 +199,7 @@ public final class KeyExpression {
 		aliases.add(new MessageKeys.Alias(other.value(), other.series(), other.text(), true));
 		other.aliases()
 			.forEach((alias) -> aliases.add(new MessageKeys.Alias(alias.value(), alias.series(), alias.text(), true)));
-		return new MessageKeys.Key(key.value(), key.payload(), key.series(), key.text(), aliases);
+		return new MessageKeys.Key(key.value(), key.payload(), key.series(), key.text(), aliases, key.arrival());
 	}
 
 	/**
@@ -220,7 +220,8 @@ public final class KeyExpression {
 			}
 		}
 		return new MessageKeys.Key(digests.get(0).value(), MessageKeys.Key.digest(delivery.payload()),
-				digests.get(0).series(), text, digests.subList(1, digests.size()));
+				digests.get(0).series(), text, digests.subList(1, digests.size()),
+				delivery.receivedAt().toEpochMilli());
 	}
 
 	/**

@@ -59,14 +59,15 @@ public interface MessageKeys {
 	 * @param text the expression's value as text, by which the keys of one route and
 	 * topic can be sorted
 	 * @param aliases other digests under which the message may have been recorded
+	 * @param arrival when the message was received, in epoch milliseconds
 	 * @param plain for the key of a replay, the key that the message has otherwise. It is
 	 * recorded too, but never judged, so that a device's later copy is a duplicate even
 	 * if the route has not handled the original
-	 * @param beside the number of the key's replay, if that does not deliver the message
-	 * itself. Then the plain key is judged, if a copy has stored it since that time
+	 * @param beside whether the key is a replay's, although no replay has delivered the
+	 * message. Then the plain key is judged if another message has stored it
 	 */
-	record Key(byte[] value, byte[] payload, int series, String text, List<Alias> aliases, @Nullable Key plain,
-			long beside) {
+	record Key(byte[] value, byte[] payload, int series, String text, List<Alias> aliases, long arrival,
+			@Nullable Key plain, boolean beside) {
 
 		/** The number of the stored format of a replay's keys. */
 		private static final byte REPLAY_FORM = 4;
@@ -76,27 +77,18 @@ public interface MessageKeys {
 			.withInitial(ThrowingSupplier.of(() -> MessageDigest.getInstance("SHA-256")));
 
 		/** Creates the key of a message that is not being replayed. */
-		public Key(byte[] value, byte[] payload, int series, String text, List<Alias> aliases) {
-			this(value, payload, series, text, aliases, null, Replayable.NO_REPLAY);
-		}
-
-		/**
-		 * Returns whether this key is that of a replay which does not deliver the
-		 * message.
-		 * @return whether {@link #beside()} names a replay
-		 */
-		public boolean isBesideReplay() {
-			return this.beside != Replayable.NO_REPLAY;
+		public Key(byte[] value, byte[] payload, int series, String text, List<Alias> aliases, long arrival) {
+			this(value, payload, series, text, aliases, arrival, null, false);
 		}
 
 		/**
 		 * Returns the key that this message has in one replay. It has the same series and
 		 * text, so that it is sorted next to this key.
 		 * @param replay the number of the replay
-		 * @param delivered whether the replay delivers the message
+		 * @param beside whether no replay has delivered the message
 		 * @return a key that is unique to the replay, or this key for no replay
 		 */
-		public Key inReplay(long replay, boolean delivered) {
+		public Key inReplay(long replay, boolean beside) {
 			if (replay == Replayable.NO_REPLAY) {
 				return this;
 			}
@@ -104,8 +96,8 @@ public interface MessageKeys {
 			List<Alias> marked = this.aliases.stream()
 				.map((alias) -> new Alias(digest(mark, alias.value), alias.series, alias.text, alias.ambiguous))
 				.toList();
-			return new Key(digest(mark, this.value), this.payload, this.series, this.text, marked, this,
-					delivered ? Replayable.NO_REPLAY : replay);
+			return new Key(digest(mark, this.value), this.payload, this.series, this.text, marked, this.arrival, this,
+					beside);
 		}
 
 		/**
@@ -147,8 +139,14 @@ public interface MessageKeys {
 		/** The key is not stored yet, and this transaction records it. */
 		NEW,
 
-		/** The key is already stored, with the same payload. */
+		/**
+		 * The key is already stored with the same payload, possibly by an earlier attempt
+		 * to handle this very message.
+		 */
 		DUPLICATE,
+
+		/** Another message has stored the key, with the same payload. */
+		COPY,
 
 		/** The key is already stored, but with another payload. */
 		REUSED

@@ -170,7 +170,9 @@ final class BatchCalls {
 	private void settle(HandlerCall call, List<Element> taken, Deque<Element> left, int together,
 			RollbackDetector watch, @Nullable Throwable failure) {
 		List<RoutedDelivery> part = call.deliveries(MessageKeys.Verdict.NEW);
-		call.deliveries(MessageKeys.Verdict.DUPLICATE).forEach(RoutedDelivery::duplicate);
+		for (MessageKeys.Verdict verdict : List.of(MessageKeys.Verdict.DUPLICATE, MessageKeys.Verdict.COPY)) {
+			call.deliveries(verdict).forEach((delivery) -> delivery.duplicate(verdict));
+		}
 		if (failure == null || part.isEmpty()) {
 			then(left, () -> callNext(left, Math.clamp(2L * together, 1, this.batch.size())));
 			part.forEach(RoutedDelivery::succeeded);

@@ -11,6 +11,7 @@ import io.gobridge.mqtt.deadletter.Redrive;
 import io.gobridge.mqtt.deadletter.RedriveException;
 import io.gobridge.mqtt.deadletter.RedriveException.Reason;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.message.Replayable.LeftOut;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.route.MqttConversionException;
 import io.gobridge.mqtt.route.MqttDeduplicationException;
@@ -62,6 +63,9 @@ public final class RedriveSource implements Settlement, Recovery {
 
 	/** Whether a batch has taken it, and may be converting it. */
 	private volatile boolean begun;
+
+	/** Whether it is a copy of a handled message, which no replay may bring back. */
+	private volatile boolean leftOut;
 
 	private RedriveSource(RouteDispatch dispatch, OpenRedeliveries open, String id, MqttDelivery delivery,
 			MqttDelivery stored, int attempts, Origin origin) {
@@ -304,7 +308,16 @@ public final class RedriveSource implements Settlement, Recovery {
 	}
 
 	@Override
+	public void leaveOutOfReplays(LeftOut reason) {
+		this.leftOut = true;
+	}
+
+	@Override
 	public void settledByRoute() {
+		if (this.leftOut) {
+			this.handled.complete(null);
+			return;
+		}
 		this.dispatch.replays()
 			.redriven(this.stored)
 			.whenComplete((none, failure) -> Futures.complete(this.handled, null, failure));

@@ -15,9 +15,11 @@ import java.util.function.Consumer;
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.message.DeliveryContext;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.message.Replayable.LeftOut;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.publish.IgnoredPublishes;
 import io.gobridge.mqtt.route.BatchRouteHandler;
+import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
 import io.gobridge.mqtt.router.AttemptContext;
 import io.gobridge.mqtt.router.lane.HandlerLife;
 import io.gobridge.mqtt.router.lane.Lane;
@@ -851,13 +853,15 @@ public final class RoutedDelivery implements LaneTask, DeferredAcknowledgment.Ta
 	 * The route has handled the message before: settles it without counting it as
 	 * handled.
 	 */
-	void duplicate() {
+	void duplicate(Verdict verdict) {
 		if (settles()) {
 			route().registration().countDuplicate();
 			// A replay that begins after the original would take a device's copy for new.
-			// A repeated delivery may have met its own key instead.
-			if (this.settlement != null && !this.delivery.duplicate() && !this.progress.isRetried()) {
-				this.settlement.leaveOutOfReplays(false);
+			// A key cannot tell copies of one millisecond apart, but a first attempt has
+			// not met its own key.
+			boolean first = !isRedriven() && !this.delivery.duplicate() && !this.progress.isRetried();
+			if (this.settlement != null && (verdict == Verdict.COPY || first)) {
+				this.settlement.leaveOutOfReplays(LeftOut.DROPPED);
 			}
 			release(ArrivalOutcome.DUPLICATE);
 		}
@@ -1020,7 +1024,7 @@ public final class RoutedDelivery implements LaneTask, DeferredAcknowledgment.Ta
 		if (this.settlement != null) {
 			try {
 				if (outcome == ArrivalOutcome.DEAD_LETTERED || outcome == ArrivalOutcome.RETRY_LATER) {
-					this.settlement.leaveOutOfReplays(true);
+					this.settlement.leaveOutOfReplays(LeftOut.MOVED);
 				}
 				this.recovery.released(this);
 			}

@@ -263,11 +263,12 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 	private void conclude(int index, @Nullable CompletionStage<?> published) {
 		RoutedDelivery delivery = this.deliveries.get(index);
 		CompletionStage<?> reply = this.replies[index];
-		if (this.verdicts.get(index) == Verdict.DUPLICATE) {
-			delivery.duplicate();
-		}
-		else if (this.verdicts.get(index) == Verdict.REUSED) {
+		Verdict verdict = this.verdicts.get(index);
+		if (verdict == Verdict.REUSED) {
 			delivery.ended(null, this.handler.keyReused());
+		}
+		else if (verdict != Verdict.NEW) {
+			delivery.duplicate(verdict);
 		}
 		else if (reply == null) {
 			delivery.ended(published, null);

@@ -17,6 +17,7 @@ import io.gobridge.mqtt.inbox.queue.InboxEntry;
 import io.gobridge.mqtt.inbox.queue.InboxReader;
 import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.message.Replayable.LeftOut;
 import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.router.failure.DeadLetterWriter;
 import io.gobridge.mqtt.router.support.InboundMemory;
@@ -159,7 +160,7 @@ final class DeadLetterFeed {
 		if (letter != null) {
 			this.written++;
 			if (entry.key().kind() == QueueKey.Kind.ROUTE) {
-				entry.leaveOutOfReplays(true);
+				entry.leaveOutOfReplays(LeftOut.MOVED);
 			}
 			this.reader.settle(entry);
 			this.routing.inbox().flushJournalSoon();

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import io.gobridge.mqtt.deadletter.StoredDelivery;
 import io.gobridge.mqtt.inbox.queue.InboxEntry;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.message.Replayable.LeftOut;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 import io.gobridge.mqtt.router.settlement.DeliveryProgress;
@@ -45,11 +46,7 @@ final class InboxReceipt implements Settlement {
 	/** Whether its handler was allowed to begin. */
 	boolean begun;
 
-	/** Whether the route's replays must not get the message. */
-	volatile boolean leftOut;
-
-	/** Whether it has become a dead letter or a stored retry. */
-	volatile boolean moved;
+	volatile @Nullable LeftOut leftOut;
 
 	/**
 	 * Whether the current call had to go through {@link SuspectSlot}, because the message
@@ -138,9 +135,8 @@ final class InboxReceipt implements Settlement {
 	}
 
 	@Override
-	public void leaveOutOfReplays(boolean moved) {
-		this.moved = moved;
-		this.leftOut = true;
+	public void leaveOutOfReplays(LeftOut reason) {
+		this.leftOut = reason;
 	}
 
 	@Override

@@ -20,6 +20,7 @@ import io.gobridge.mqtt.inbox.queue.InboxEntry;
 import io.gobridge.mqtt.inbox.queue.InboxReader;
 import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.inbox.queue.ReplayNotes;
+import io.gobridge.mqtt.message.Replayable.LeftOut;
 import io.gobridge.mqtt.route.MqttBatch;
 import io.gobridge.mqtt.route.RouteState;
 import io.gobridge.mqtt.router.dispatch.BatchTiming;
@@ -353,7 +354,7 @@ final class RouteFeed {
 		if (this.replays != null) {
 			this.replays.expired(receipt);
 		}
-		receipt.leaveOutOfReplays(false);
+		receipt.leaveOutOfReplays(LeftOut.DROPPED);
 		settle(receipt, true);
 		return true;
 	}
@@ -370,8 +371,9 @@ final class RouteFeed {
 				return;
 			}
 			settled.state = State.SETTLED;
-			if (settled.leftOut) {
-				((receipt != null) ? receipt : settled).entry.leaveOutOfReplays(settled.moved);
+			LeftOut leftOut = settled.leftOut;
+			if (leftOut != null) {
+				((receipt != null) ? receipt : settled).entry.leaveOutOfReplays(leftOut);
 			}
 			if (receipt == null) {
 				this.reader.settle(settled.entry);

@@ -69,7 +69,7 @@ final class RouteReplayRecorder implements ReplayRecorder {
 
 	/** A message has expired in the backlog. An earlier call may have written its row. */
 	void expired(InboxReceipt receipt) {
-		if (receipt.progress.attempts() > 0 || receipt.progress.isRepeated()
+		if (receipt.progress.attempts() > 0 || receipt.progress.isRetried() || receipt.progress.isRepeated()
 				|| receipt.delivery.receivedAt().toEpochMilli() <= this.begunBefore) {
 			noteGapAt(receipt.delivery);
 		}

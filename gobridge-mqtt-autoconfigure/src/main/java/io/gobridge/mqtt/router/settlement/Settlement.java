@@ -6,6 +6,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.message.Replayable.LeftOut;
 import io.gobridge.mqtt.message.SettlementResult;
 
 /**
@@ -65,12 +66,8 @@ public interface Settlement {
 	 */
 	void settledByRoute();
 
-	/**
-	 * Called first if the message has become a dead letter or a stored retry, or is a
-	 * copy of a handled message.
-	 * @param moved whether a store has it now
-	 */
-	default void leaveOutOfReplays(boolean moved) {
+	/** Called first if the route settles the message without having handled it. */
+	default void leaveOutOfReplays(LeftOut reason) {
 	}
 
 	/**

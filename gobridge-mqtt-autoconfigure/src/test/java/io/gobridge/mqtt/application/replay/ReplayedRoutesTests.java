@@ -21,6 +21,8 @@ import io.gobridge.mqtt.deadletter.RedriveResult;
 import io.gobridge.mqtt.harness.RunningApplication;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.route.MqttFailureDecision;
+import io.gobridge.mqtt.route.MqttFailureHandler;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
@@ -31,9 +33,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.WebApplicationType;
+import org.springframework.context.annotation.Bean;
 import org.springframework.messaging.handler.annotation.SendTo;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -118,6 +122,44 @@ class ReplayedRoutesTests {
 		operator("batches").awaitIdle();
 
 		assertThat(operator("batches").count(from)).isOne();
+	}
+
+	@Test
+	void aReplayBringsWhatAFailureHandlerHasTakenForACopy() {
+		DifferingCopies route = start(DifferingCopies.class);
+		send("meters/1", "{\"id\":1,\"boot\":1}");
+		send("meters/1", "{\"id\":1,\"boot\":2}");
+		send("meters/1", "{\"id\":2,\"boot\":2}");
+		await().until(() -> route.handled.size() == 2);
+		operator("counters").awaitIdle();
+
+		assertThat(operator("counters").count(FROM)).isEqualTo(3);
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void aDeadLetterStaysADuplicateOfACopyOutsideTheRange(boolean redrivenFirst) {
+		Requests route = start(Requests.class, "route.retry.max-retries=0");
+		MqttDeadLetters letters = this.application.bean(MqttDeadLetters.class);
+		route.failing.add("bad");
+		send("requests", "good");
+		send("requests", "bad");
+		await().until(() -> letters.count() == 1);
+		Instant until = Instant.now().plusMillis(1);
+		await().until(() -> Instant.now().isAfter(until.plusMillis(1)));
+		route.failing.clear();
+		send("requests", "bad");
+		await().until(() -> route.handled.size() == 2);
+		Runnable redrive = () -> letters.redrive(letters.list(DeadLetterFilter.ALL, null, 1).getFirst().id()).join();
+		Runnable replay = () -> {
+			operator("requests").replay(FROM, until);
+			operator("requests").awaitIdle();
+		};
+
+		(redrivenFirst ? List.of(redrive, replay) : List.of(replay, redrive)).forEach(Runnable::run);
+
+		assertThat(route.handled).containsExactly("good", "bad", "good");
+		assertThat(letters.count()).isZero();
 	}
 
 	@Test
@@ -239,6 +281,22 @@ class ReplayedRoutesTests {
 
 		List<MqttDelivery> messages() {
 			return this.batches.stream().flatMap(List::stream).toList();
+		}
+
+	}
+
+	static class DifferingCopies {
+
+		final List<String> handled = new CopyOnWriteArrayList<>();
+
+		@Bean
+		MqttFailureHandler copies() {
+			return (failure) -> MqttFailureDecision.DUPLICATE;
+		}
+
+		@MqttRoute(id = "counters", topic = "meters/+", deduplicateBy = "payload.id")
+		void store(String reading) {
+			this.handled.add(reading);
 		}
 
 	}

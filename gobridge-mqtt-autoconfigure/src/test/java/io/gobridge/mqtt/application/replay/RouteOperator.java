@@ -37,8 +37,16 @@ record RouteOperator(int port, String route) {
 
 	/** Starts a complete replay, and returns how many messages it brings. */
 	int replay(Instant from) {
-		JsonNode token = post("replay", field(from), 400).required("confirm");
-		JsonNode answer = post("replay", field(from) + ", \"confirm\": " + token, 202);
+		return replay(field(from));
+	}
+
+	int replay(Instant from, Instant until) {
+		return replay(field(from) + ", \"until\": \"" + until + "\"");
+	}
+
+	private int replay(String range) {
+		JsonNode token = post("replay", range, 400).required("confirm");
+		JsonNode answer = post("replay", range + ", \"confirm\": " + token, 202);
 		assertThat(answer.required("complete").asBoolean()).as("complete").isTrue();
 		return answer.required("count").asInt();
 	}
