@@ -17,7 +17,6 @@ import org.springframework.jdbc.BadSqlGrammarException;
 
 import io.gobridge.mqtt.route.DeduplicationKeys;
 import io.gobridge.mqtt.route.key.MessageKeys;
-import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
 
 /**

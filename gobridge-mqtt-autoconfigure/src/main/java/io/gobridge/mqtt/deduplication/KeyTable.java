@@ -314,13 +314,13 @@ final class KeyTable {
 		}
 	}
 
+	/** Makes the claims final, and keeps their arrivals. */
 	private int replaceClaim(List<byte[]> keys, long claim) {
 		String table = "GOBRIDGE_MESSAGE_KEY" + this.schema.database().sql().primaryKeyHint();
-		return this.jdbc
-			.update("UPDATE " + table + " SET CLAIM = CLAIM - ? + ? WHERE CLAIM BETWEEN ? AND ? AND " + anyOf(keys),
-					Stream
-						.concat(Stream.of(claim, KeyClaims.newFinal(), claim, claim | KeyClaims.ARRIVAL), keys.stream())
-						.toArray());
+		Stream<Long> claims = Stream.of(claim, KeyClaims.newFinal(), claim, claim | KeyClaims.ARRIVAL);
+		return this.jdbc.update(
+				"UPDATE " + table + " SET CLAIM = CLAIM - ? + ? WHERE CLAIM BETWEEN ? AND ? AND " + anyOf(keys),
+				Stream.concat(claims, keys.stream()).toArray());
 	}
 
 	/**
