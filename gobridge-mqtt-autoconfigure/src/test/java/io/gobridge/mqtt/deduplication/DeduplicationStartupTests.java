@@ -280,7 +280,7 @@ class DeduplicationStartupTests {
 			.find(route)
 			.transactionalHandler()
 			.handle(new Delivery("a", payload.getBytes(StandardCharsets.UTF_8)), Settled.INSTANCE, false,
-					() -> duplicate.set(true));
+					(verdict) -> duplicate.set(true));
 		return duplicate.get();
 	}
 
