@@ -42,12 +42,12 @@ record StoredKey(byte[] value, byte[] payload, DeduplicationKeys kind, boolean a
 		if (row == null) {
 			return Verdict.REUSED;
 		}
-		return KeyClaims.isOfMessage(row.claim(), this.arrival) ? Verdict.DUPLICATE : Verdict.COPY;
+		return KeyClaims.isOfOtherMessage(row.claim(), this.arrival) ? Verdict.COPY : Verdict.DUPLICATE;
 	}
 
 	/** The row by which later messages of the same transaction are judged. */
 	KeyTable.Row row() {
-		return new KeyTable.Row(this.payload, KeyClaims.ofRow(0, this.arrival));
+		return new KeyTable.Row(this.payload, KeyClaims.ofRow(KeyClaims.newFinal(), this.arrival));
 	}
 
 	/**

@@ -47,11 +47,11 @@ class KeyAliasTests {
 				routes.registerRaw("renamed");
 				load(database, "form-1.csv");
 
-				assertThat(routes.handle("readings", STORED)).containsExactly(Verdict.COPY);
+				assertThat(routes.handle("readings", STORED)).containsExactly(Verdict.DUPLICATE);
 				assertThat(routes.handle("renamed", NEIGHBOUR, STORED, NEIGHBOUR)).containsExactly(Verdict.NEW,
-						Verdict.COPY, Verdict.DUPLICATE);
-				assertThat(routes.handle("readings", STORED, NEIGHBOUR, "{\"id\":1}")).containsExactly(Verdict.COPY,
-						Verdict.NEW, Verdict.NEW);
+						Verdict.DUPLICATE, Verdict.DUPLICATE);
+				assertThat(routes.handle("readings", STORED, NEIGHBOUR, "{\"id\":1}"))
+					.containsExactly(Verdict.DUPLICATE, Verdict.NEW, Verdict.NEW);
 				assertThat(routes.handle("readings", NEIGHBOUR)).containsExactly(Verdict.DUPLICATE);
 			});
 	}
@@ -64,7 +64,7 @@ class KeyAliasTests {
 			routes.registerRaw("readings");
 			load(database, "form-2.csv");
 
-			assertThat(routes.handle("readings", STORED, STORED + " ", NEIGHBOUR)).containsExactly(Verdict.COPY,
+			assertThat(routes.handle("readings", STORED, STORED + " ", NEIGHBOUR)).containsExactly(Verdict.DUPLICATE,
 					Verdict.REUSED, Verdict.NEW);
 		});
 	}

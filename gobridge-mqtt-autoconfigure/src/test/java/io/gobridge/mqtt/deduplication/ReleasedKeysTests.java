@@ -46,7 +46,7 @@ class ReleasedKeysTests {
 			routes.registerRaw("readings");
 			// Both ids round to the same double, but must be different keys.
 			assertThat(routes.handle("readings", "{\"id\":1767225600.123456701}", "{\"id\":1767225600.123456702}"))
-				.containsExactly(Verdict.COPY, Verdict.NEW);
+				.containsExactly(Verdict.DUPLICATE, Verdict.NEW);
 		});
 		assertThat(KeyedApplication.deliver(database, topicsOf("known", "sorted", "newer"),
 				"gobridge.mqtt.route.deduplication-keys=sorted"))
@@ -69,7 +69,7 @@ class ReleasedKeysTests {
 			KeyedRoutes routes = new KeyedRoutes(context);
 			routes.registerRaw("archive");
 			assertThat(routes.handle("archive", "{\"id\":\"handled\"}", "{\"id\":\"failed\"}"))
-				.containsExactly(Verdict.COPY, Verdict.NEW);
+				.containsExactly(Verdict.DUPLICATE, Verdict.NEW);
 			assertThat(routes.handle("archive", "{\"id\":\"failed\"}")).containsExactly(Verdict.DUPLICATE);
 		});
 		assertThat(KeyedRoutes.keys(database)).as("the pending key had a row").isEqualTo(keys);

@@ -231,7 +231,7 @@ class ReplayKeysTests {
 					HexFormat.of().parseHex(row[0]), HexFormat.of().parseHex(row[1]), Long.MAX_VALUE);
 
 			assertThat(handle("readings", reading(1).replayedBy(FIRST), reading(1).replayedBy(SECOND)))
-				.containsExactly(COPY, NEW);
+				.containsExactly(DUPLICATE, NEW);
 		});
 	}
 

@@ -48,7 +48,7 @@ class RereadKeysTests {
 				this.handled.clear();
 				released.values().forEach(this::insert);
 				for (RereadKeys.Case message : RereadKeys.TIMES) {
-					assertThat(message.send(routes)).as(message.id()).isEqualTo(Verdict.COPY);
+					assertThat(message.send(routes)).as(message.id()).isEqualTo(Verdict.DUPLICATE);
 				}
 				assertThat(this.handled).isEmpty();
 				assertThatAFormerKeyIsOnlyAnAlias(routes);
@@ -70,7 +70,7 @@ class RereadKeysTests {
 				assertThat(RereadKeys.INEXACT.send(routes, "{'seq':1}")).as("creates the table").isEqualTo(Verdict.NEW);
 				released.values().forEach(this::insert);
 				for (RereadKeys.Case message : messages) {
-					assertThat(message.send(routes)).as(message.id()).isEqualTo(Verdict.COPY);
+					assertThat(message.send(routes)).as(message.id()).isEqualTo(Verdict.DUPLICATE);
 				}
 				RereadKeys.Case renamed = RereadKeys.NAMES.getFirst();
 				assertThat(renamed.send(routes, "{'SEQ':8,'Seq_':'x','at':1}")).isEqualTo(Verdict.NEW);
@@ -98,7 +98,7 @@ class RereadKeysTests {
 	private void assertThatAFormerKeyIsOnlyAnAlias(KeyedRoutes routes) throws Exception {
 		RereadKeys.Case route = RereadKeys.INEXACT;
 		route.register(routes, this.handled);
-		assertThat(route.send(routes)).isEqualTo(Verdict.COPY);
+		assertThat(route.send(routes)).isEqualTo(Verdict.DUPLICATE);
 		assertThat(route.send(routes, "{'Seq':8}")).isEqualTo(Verdict.NEW);
 		assertThat(route.send(routes, "{'Seq':9}")).isEqualTo(Verdict.NEW);
 		assertThat(route.send(routes, "{'Seq':8}")).isEqualTo(Verdict.DUPLICATE);
