@@ -51,6 +51,13 @@ public final class InboxVolume {
 	private final ReentrantLock storing = new ReentrantLock(true);
 
 	/**
+	 * Held from the first to the last statement of a deletion, and taken before
+	 * {@link #storing}. A stop thus waits for the deletion in the background, which would
+	 * end with the lease and leave its rows.
+	 */
+	private final ReentrantLock deleting = new ReentrantLock();
+
+	/**
 	 * Guards the listing and its files, and is held only briefly. A thread that needs
 	 * both locks takes {@link #storing} first.
 	 */
@@ -268,11 +275,17 @@ public final class InboxVolume {
 
 	void deleteUnneeded() throws IOException {
 		Map<Long, Long> ranges = new TreeMap<>();
-		// Wait for a running sync, so that no file is deleted while the stored listing
-		// still names it.
-		exclusively(() -> ranges.putAll(this.lock.get(this.listing::drainUnneeded)));
-		for (Map.Entry<Long, Long> range : ranges.entrySet()) {
-			exclusively(() -> this.table.delete(range.getKey(), range.getValue()));
+		this.deleting.lock();
+		try {
+			// Wait for a running sync, so that no file is deleted while the stored
+			// listing still names it.
+			exclusively(() -> ranges.putAll(this.lock.get(this.listing::drainUnneeded)));
+			for (Map.Entry<Long, Long> range : ranges.entrySet()) {
+				exclusively(() -> this.table.delete(range.getKey(), range.getValue()));
+			}
+		}
+		finally {
+			this.deleting.unlock();
 		}
 	}
 

@@ -22,6 +22,7 @@ import javax.sql.DataSource;
 import io.gobridge.mqtt.replica.FaultyStatements;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
+import io.gobridge.mqtt.store.SharedVolume;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -48,6 +49,35 @@ import static org.awaitility.Awaitility.await;
 class FrameTableTests {
 
 	private static final int ROW = 256 << 10;
+
+	@Test
+	void aStopWaitsForADeletionInTheBackground() throws Exception {
+		StoredInbox inbox = new StoredInbox(DatabaseKind.H2);
+		StoredInbox.Tenure tenure = inbox.takeOver();
+		for (int number = 0; number < 12; number++) {
+			Files.writeString(tenure.directory().resolve("file-" + number), "content");
+		}
+		tenure.writeBack();
+		for (int number = 0; number < 12; number += 2) {
+			Files.delete(tenure.directory().resolve("file-" + number));
+		}
+		tenure.writeBack();
+		Thread stop = Thread.ofPlatform().unstarted(SharedVolume.of(tenure.directory())::flush);
+		AtomicInteger afterTheStop = new AtomicInteger();
+		inbox.statements.atEachStatement(() -> {
+			if (stop.getState() == Thread.State.NEW) {
+				stop.start();
+			}
+			await().until(() -> stop.getState() == Thread.State.WAITING || !stop.isAlive());
+			afterTheStop.addAndGet(stop.isAlive() ? 0 : 1);
+		});
+
+		tenure.deleteUnneeded();
+		stop.join();
+
+		assertThat(afterTheStop).as("deletions that would have ended with the lease").hasValue(0);
+		assertThat(inbox.unnamedFiles()).isEmpty();
+	}
 
 	@ParameterizedTest
 	@EnumSource
